@@ -165,6 +165,7 @@ internal static class CallRights
         ["/vivim.v1.Messaging/PublishKeyPackage"] = Messages with { Residence = ResidenceNeed.PresentOrFormer },
         ["/vivim.v1.Messaging/ListKeyPackages"] = Messages,
         ["/vivim.v1.Messaging/AppendEntry"] = Messages.AsResident(),
+        ["/vivim.v1.Messaging/AppendAndRead"] = Messages.AsResident(),
         ["/vivim.v1.Messaging/AppendEntries"] = Messages.AsResident(),
         ["/vivim.v1.Messaging/RestoreEntries"] = Messages,
         ["/vivim.v1.Messaging/ReadEntries"] = Messages,

@@ -57,11 +57,18 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
         ListKeyPackagesRequest request, ServerCallContext context)
     {
         await context.TakeBytes(2 * AnswerBytes.PageBytes);
-        return await messaging.Value.ListKeyPackages(request, context.CancellationToken);
+        return await messaging.Value.ListKeyPackages(context.Caller().Origin, request, context.CancellationToken);
     }
 
     public override Task<AppendEntryResponse> AppendEntry(AppendEntryRequest request, ServerCallContext context) =>
         messaging.Value.AppendEntry(ReaderOf(context), request, context.CancellationToken);
+
+    public override async Task<AppendAndReadResponse> AppendAndRead(AppendAndReadRequest request, ServerCallContext context)
+    {
+        var caller = ReaderOf(context);
+        await context.TakeBytes(NodeMessaging.PageBytes);
+        return await messaging.Value.AppendAndRead(caller, request, context.CancellationToken);
+    }
 
     public override Task<AppendEntriesResponse> AppendEntries(AppendEntriesRequest request, ServerCallContext context) =>
         messaging.Value.AppendEntries(ReaderOf(context), request, context.CancellationToken);

@@ -32,8 +32,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason ParameterInvalid =
         Row(StatusCode.InvalidArgument, "GetGovernance lists the parameters that can change, and their bounds");
     public static readonly ErrorReason ExpiryTooFar =
-        Row(StatusCode.InvalidArgument, "sign again with an expiry of at most height + 1 + limit", "height limit unit");
-    public static readonly ErrorReason Expired = Row(StatusCode.FailedPrecondition, "sign again with a later expiry height", "height");
+        Row(StatusCode.InvalidArgument, "sign again with an expiry of at most limit after the next height, or the next slot", "height limit unit");
+    public static readonly ErrorReason Expired = Row(StatusCode.FailedPrecondition, "sign again with a later expiry", "height");
     public static readonly ErrorReason SenderUnknown =
         Row(StatusCode.FailedPrecondition, "register, wait for the receipt, then send as the did:vivim");
     public static readonly ErrorReason SignerNotAuthorized =

@@ -93,6 +93,7 @@ internal sealed class MessageServer
         Messaging = new NodeMessaging(context, entities, intake, restorer, mailboxes, operators, home)
         {
             Options = settings.Options,
+            Versions = new KeyVersions(host.Chain, settings.Options, context.Clock),
             Ice = settings.Ice,
             KeepHeaders = settings.KeepHeaders,
         };

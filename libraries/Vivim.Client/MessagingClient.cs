@@ -29,6 +29,10 @@ public interface IMessagingClient
     Task<V1.AppendEntryResponse> AppendEntryAsync(
         V1.AppendEntryRequest request, CancellationToken cancellationToken = default);
 
+    /// <summary>Appends an entry if the members' keys are still the given ones, and reads the log. It is safe to repeat.</summary>
+    Task<V1.AppendAndReadResponse> AppendAndReadAsync(
+        V1.AppendAndReadRequest request, CancellationToken cancellationToken = default);
+
     /// <summary>Appends several messages to a circle's log, all or none. It is safe to repeat.</summary>
     Task<V1.AppendEntriesResponse> AppendEntriesAsync(
         V1.AppendEntriesRequest request, CancellationToken cancellationToken = default);
@@ -82,6 +86,10 @@ internal sealed class MessagingClient(TokenCalls calls, V1.Messaging.MessagingCl
     public Task<V1.AppendEntryResponse> AppendEntryAsync(
         V1.AppendEntryRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.AppendEntryAsync(request, o), cancellationToken);
+
+    public Task<V1.AppendAndReadResponse> AppendAndReadAsync(
+        V1.AppendAndReadRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => service.AppendAndReadAsync(request, o), cancellationToken);
 
     public Task<V1.AppendEntriesResponse> AppendEntriesAsync(
         V1.AppendEntriesRequest request, CancellationToken cancellationToken = default) =>

@@ -204,6 +204,7 @@ public sealed partial class VivimClient : IDisposable
     {
         Backoff? backoff = null;
         var roomBackoff = new Backoff(time);
+        var wasSent = false;
         for (var retries = 0; ; retries++)
         {
             CallAttempt? attempt = null;
@@ -228,6 +229,8 @@ public sealed partial class VivimClient : IDisposable
                 failure = e;
             }
 
+            wasSent |= attempt is not null && !failure.IsUnsent;
+            failure.WasNeverSent = !wasSent;
             backoff ??= new Backoff(time, limit ?? Patience);
             if (MayRepeat(attempt, failure)
                 && await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter).ConfigureAwait(false))

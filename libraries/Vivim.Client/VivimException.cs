@@ -42,6 +42,9 @@ public sealed class VivimException : Exception
     /// <summary>True if the outcome is unknown or the node had no capacity for the call. A retry with the same bytes may succeed.</summary>
     public bool IsTransient => OutcomeUnknown || IsNoRoom;
 
+    /// <summary>True if no attempt of the call has got a connection, so that no node has seen the request.</summary>
+    public bool WasNeverSent { get; internal set; }
+
     /// <summary>True if the node had no capacity for the call and executed none of it.</summary>
     internal bool IsNoRoom => NoRoom.Contains(Reason);
 

@@ -13,9 +13,12 @@ public sealed class Account : IDisposable
     private readonly MessageDevice device;
     private readonly SigningKey? ownedKey;
     private readonly JournalWatch journalWatch;
+    private readonly ArchiveTimer archiveTimer;
 
-    private Account(AccountOptions options, MessageDevice device, Person person)
+    private Account(AccountOptions options, MessageDevice device, Person person, ArchiveTimer archiveTimer)
     {
+        this.archiveTimer = archiveTimer;
+        archiveTimer.Start(device);
         this.device = device;
         ownedKey = options.Key is null ? device.Options.Key : null;
         Person = person;
@@ -63,11 +66,12 @@ public sealed class Account : IDisposable
             key ??= await AccountSetup.OpenKeyAsync(options.Folder, cancellationToken);
             await client.ResendLostAsync(key, cancellationToken);
             var setup = new AccountSetup(options, client, key);
-            opened = await setup.OpenDeviceAsync(cancellationToken);
+            var archiveTimer = new ArchiveTimer(options.OnWarning);
+            opened = await setup.OpenDeviceAsync(archiveTimer.NoteDeferred, cancellationToken);
             await setup.OpenMailboxAsync(opened, cancellationToken);
             var person = await client.AsAsync(key, opened.Person, cancellationToken);
             await setup.TrySetNameAsync(person, cancellationToken);
-            return new Account(options, opened, person);
+            return new Account(options, opened, person, archiveTimer);
         }
         catch
         {
@@ -78,10 +82,11 @@ public sealed class Account : IDisposable
         }
     }
 
-    /// <summary>Closes the store and the connection. End the inbox first.</summary>
+    /// <summary>Archives the last messages, and closes the store and the connection. End the inbox first.</summary>
     public void Dispose()
     {
         journalWatch.Dispose();
+        archiveTimer.Dispose();
         device.Dispose();
         Client.Dispose();
         ownedKey?.Dispose();

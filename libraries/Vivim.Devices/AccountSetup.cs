@@ -54,7 +54,7 @@ internal sealed class AccountSetup(AccountOptions options, VivimClient client, S
     }
 
     /// <summary>Checks the node's genesis, registers the key if it is new, and opens its store.</summary>
-    public async Task<MessageDevice> OpenDeviceAsync(CancellationToken cancellation)
+    public async Task<MessageDevice> OpenDeviceAsync(Action onArchiveDeferred, CancellationToken cancellation)
     {
         var genesis = await client.GetGenesisAsync(cancellation);
         if (options.GenesisHash is { } expected && expected != genesis.Hash)
@@ -76,7 +76,7 @@ internal sealed class AccountSetup(AccountOptions options, VivimClient client, S
         person ??= await RegisterAsync(cancellation);
         await new UncollectedCode(KeyFolder).HandOverAsync(person.Value, options, cancellation);
         if (options.Invitation is { } invitation) await client.Residents(key).MoveInAsync(invitation, cancellation);
-        var device = new DeviceOptions(client, key, person.Value, genesis) { Logger = options.Logger };
+        var device = new DeviceOptions(client, key, person.Value, genesis) { Logger = options.Logger, OnArchiveDeferred = onArchiveDeferred };
         return await folder.OpenAsync(device, options.OnWarning, cancellation);
     }
 

@@ -39,6 +39,7 @@ internal sealed class MessageDevice : IDisposable
     private readonly DeviceStore store;
     private readonly MessageSender sender;
     private readonly ByteString opening = DeviceSession.GenerateSalt();
+    private readonly RememberedKeys remembered = new();
     private long lastChange;
 
     private MessageDevice(DeviceOptions options, DeviceStore store)
@@ -425,7 +426,7 @@ internal sealed class MessageDevice : IDisposable
         sender.SendAsync(conversation, sent, files: [], cancellation);
 
     /// <summary>The caller must have the store's lock.</summary>
-    internal DeviceSession BeginSession() => new(options, store, opening);
+    internal DeviceSession BeginSession() => new(options, store, opening) { Remembered = remembered };
 
     /// <summary>Runs a change that needs no node with the store locked, and commits it.</summary>
     internal async Task<T> RunOfflineAsync<T>(Func<DeviceSession, T> change, CancellationToken cancellation)
@@ -448,6 +449,43 @@ internal sealed class MessageDevice : IDisposable
         MailboxClaim claim, Func<DeviceSession, Mailbox, Task> operation, CancellationToken cancellation) =>
         RunAsync(claim, since: null, operation, cancellation);
 
+    /// <summary>Sends a waiting event with the keys that the last one to its conversation has used.</summary>
+    /// <returns>Null if it needs an operation that asks the node first.</returns>
+    internal async Task<SyncReport?> TrySendAtOnceAsync(EventRow sent, CancellationToken cancellation)
+    {
+        using var turn = await store.LockAsync(cancellation);
+        var conversation = sent.Record.Conversation;
+        if (remembered.Find(conversation, options.Clock.GetUtcNow().ToUnixTimeMilliseconds()) is not { } view) return null;
+
+        var before = store.Read(EventTable.ReadLastChange);
+        var session = BeginSession();
+        var mailbox = new Mailbox(session);
+        try
+        {
+            if (!await mailbox.TrySendAtOnceAsync(view, sent, cancellation))
+            {
+                remembered.Remove(conversation);
+                return null;
+            }
+        }
+        catch (VivimException)
+        {
+            remembered.Clear();
+            throw;
+        }
+
+        options.OnArchiveDeferred?.Invoke();
+        await mailbox.CompleteAsync(cancellation, mayDefer: options.OnArchiveDeferred is not null);
+        await NoticeExchange.ConfirmAsync(session, mailbox, cancellation);
+        return Finish(session, before);
+    }
+
+    /// <summary>Uploads what the archive lacks, if anything.</summary>
+    internal async Task<SyncReport> UpdateArchiveAsync(CancellationToken cancellation) =>
+        store.Read(sql => EventTable.ListUnarchived(sql, skipped: [], refillThrough: 0, limit: 1)).Count == 0
+            ? new SyncReport()
+            : await RunAsync(MailboxClaim.None, (_, mailbox) => mailbox.CompleteAsync(cancellation), cancellation);
+
     /// <param name="since">The change after which the report begins, or null for the operation's own changes.</param>
     private async Task<SyncReport> RunAsync(
         MailboxClaim claim, long? since, Func<DeviceSession, Mailbox, Task> operation, CancellationToken cancellation)
@@ -456,8 +494,22 @@ internal sealed class MessageDevice : IDisposable
         var before = since ?? store.Read(EventTable.ReadLastChange);
         var session = BeginSession();
         var mailbox = new Mailbox(session);
-        await mailbox.ConnectAsync(claim, cancellation);
+        try
+        {
+            await mailbox.ConnectAsync(claim, cancellation);
+        }
+        catch (VivimException)
+        {
+            remembered.Clear();
+            throw;
+        }
+
         await operation(session, mailbox);
+        return Finish(session, before);
+    }
+
+    private SyncReport Finish(DeviceSession session, long before)
+    {
         var report = session.Finish(before);
         lastChange = report.LastChange;
         store.Purge();

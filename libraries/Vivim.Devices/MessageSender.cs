@@ -29,7 +29,9 @@ internal sealed class MessageSender(MessageDevice device)
         {
             if (await TryUploadAsync(earlier, own, files, report, cancellation))
             {
-                report = (await device.RunAsync(MailboxClaim.IfMissing, AttemptAsync, cancellation)).After(report);
+                var atOnce = await device.TrySendAtOnceAsync(own, cancellation);
+                wasKept = atOnce is not null;
+                report = (atOnce ?? await device.RunAsync(MailboxClaim.IfMissing, AttemptAsync, cancellation)).After(report);
             }
         }
         catch (Exception e) when (Failures.IsOfCircle(e))

@@ -29,7 +29,7 @@ public interface IMessaging
     Task<PublicCircle> GetPublicCircle(GetPublicCircleRequest request, CancellationToken cancellation);
 
     /// <inheritdoc cref="NodeMessaging.ListKeyPackages"/>
-    Task<ListKeyPackagesResponse> ListKeyPackages(ListKeyPackagesRequest request, CancellationToken cancellation);
+    Task<ListKeyPackagesResponse> ListKeyPackages(string origin, ListKeyPackagesRequest request, CancellationToken cancellation);
 
     /// <inheritdoc cref="NodeMessaging.AppendEntry"/>
     Task<AppendEntryResponse> AppendEntry(Reader caller, AppendEntryRequest request, CancellationToken cancellation);

@@ -131,6 +131,13 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         return response;
     }
 
+    /// <summary>Whether a log lacks what a reader has read of it. To an outsider, every log does.</summary>
+    public Task<bool> HasGoneBack(Reader reader, ReadEntriesRequest request, CancellationToken cancellation) => store.Read(
+        sql => MemberTable.Find(sql, $"{reader.Person}", request.Circle) is null
+            || CircleTable.FindEnd(sql, request.Circle) is not { } end
+            || HasGoneBack(sql, end, request),
+        cancellation);
+
     /// <summary>Lists the key packages that persons have published at this operator.</summary>
     public Task<List<PersonKeyPackages>> ListKeyPackages(IEnumerable<string> persons, CancellationToken cancellation) =>
         store.Read(

@@ -56,6 +56,9 @@ public sealed class NodeMessaging : IMessaging
     /// <inheritdoc/>
     public required ChatMessageOptions Options { get; init; }
 
+    /// <summary>Set by the server that makes this.</summary>
+    internal KeyVersions Versions { get; init; } = null!;
+
     /// <summary>The STUN and TURN servers for calls.</summary>
     public required IceSettings Ice { get; init; }
 
@@ -157,7 +160,7 @@ public sealed class NodeMessaging : IMessaging
 
     /// <summary>Collects key packages from the persons' operators.</summary>
     public async Task<ListKeyPackagesResponse> ListKeyPackages(
-        ListKeyPackagesRequest request, CancellationToken cancellation)
+        string origin, ListKeyPackagesRequest request, CancellationToken cancellation)
     {
         if (request.Persons.Count is 0 or > PeerServer.MaxPersons)
         {
@@ -166,7 +169,9 @@ public sealed class NodeMessaging : IMessaging
 
         Validate(() => request.Persons.Select(CircleFields.ParsePerson).ToList());
         var found = await operators.ListKeyPackages([.. request.Persons.Distinct()], cancellation);
-        return new ListKeyPackagesResponse { Persons = { request.Persons.Select(person => found[person]) } };
+        var response = new ListKeyPackagesResponse { Persons = { request.Persons.Select(person => found[person]) } };
+        response.Version = await Versions.Compute(origin, response.Persons, cancellation);
+        return response;
     }
 
     /// <summary>Appends the caller's entry here, or at the circle's home.</summary>
@@ -180,6 +185,40 @@ public sealed class NodeMessaging : IMessaging
         var sequence = await intake.Append([entry], request.Home, caller.Origin, cancellation);
         var stamps = await home.GetStamps(cancellation);
         return new AppendEntryResponse { Sequence = sequence, Stamp = stamps.Issue(request.Entry, sequence) };
+    }
+
+    /// <summary>Appends an entry that was encrypted to remembered keys, if those are current, and reads the log up to it.</summary>
+    public async Task<AppendAndReadResponse> AppendAndRead(
+        Reader caller, AppendAndReadRequest request, CancellationToken cancellation)
+    {
+        if (request is not { Append: { } append, Keys: { Version.IsEmpty: false } keys, Read: { } read })
+        {
+            throw ErrorReason.InvalidArgument.Because("append, read, and keys with a version are required");
+        }
+
+        ValidateId(read.Circle);
+        var present = await ListKeyPackages(caller.Origin, new() { Persons = { keys.Persons } }, cancellation);
+        if (present.Version != keys.Version || append.Home != await home.GetName(cancellation))
+        {
+            throw ErrorReason.CircleConflict.Because("the members' keys or the operator have changed");
+        }
+
+        if (await mailboxes.HasGoneBack(caller, read, cancellation))
+        {
+            throw ErrorReason.CircleConflict.Because("the circle's log is not the one that you have read");
+        }
+
+        var response = new AppendAndReadResponse { Appended = await AppendEntry(caller, append, cancellation) };
+        try
+        {
+            response.Page = await mailboxes.ReadEntries(caller, read, cancellation);
+        }
+        catch (CallRefusedException)
+        {
+            // A refusal would say that nothing was appended. The caller's own read meets the cause.
+        }
+
+        return response;
     }
 
     /// <summary>Appends a batch of the caller's messages here, or at the circle's home.</summary>

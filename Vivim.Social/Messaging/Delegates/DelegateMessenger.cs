@@ -186,7 +186,7 @@ internal sealed class DelegateMessenger(IMessaging messaging, IChain chain, Time
         List<LeaflessReader> readers = [];
         foreach (var batch in persons.Chunk(PersonsPerCall))
         {
-            var listed = await messaging.ListKeyPackages(new ListKeyPackagesRequest { Persons = { batch } }, cancellation);
+            var listed = await messaging.ListKeyPackages(Origin, new ListKeyPackagesRequest { Persons = { batch } }, cancellation);
             foreach (var member in listed.Persons)
             {
                 var found = await chain.Identities.Find(Origin, Did.Parse(member.Person), prove: false, cancellation);

@@ -61,7 +61,7 @@ internal sealed class ExpectedRights
             WebPush: SetPushSubscription RemovePushSubscription
             """);
         Allow(Messages, """
-            Messaging: GetMailbox WatchMailbox AnswerContact PublishKeyPackage ListKeyPackages AppendEntry AppendEntries
+            Messaging: GetMailbox WatchMailbox AnswerContact PublishKeyPackage ListKeyPackages AppendEntry AppendEntries AppendAndRead
             Messaging: RestoreEntries ReadEntries GetPublicCircle ListPublicCircles GetIceServers
             """);
         Allow(Person, """

@@ -53,6 +53,21 @@ internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
         return OnAppend(request, () => Honest.AppendEntryAsync(request, cancellationToken));
     }
 
+    public async Task<AppendAndReadResponse> AppendAndReadAsync(
+        AppendAndReadRequest request, CancellationToken cancellationToken = default)
+    {
+        Appended.Add(request.Append.Entry);
+        var response = new AppendAndReadResponse();
+        response.Appended = await OnAppend(request.Append, async () =>
+        {
+            var answer = await Honest.AppendAndReadAsync(request, cancellationToken);
+            response.Page = answer.Page;
+            return answer.Appended;
+        });
+        if (response.Page is { } page) OnRead(request.Read, page);
+        return response;
+    }
+
     public Task<AppendEntriesResponse> AppendEntriesAsync(
         AppendEntriesRequest request, CancellationToken cancellationToken = default) =>
         OnBatch(request, () => Honest.AppendEntriesAsync(request, cancellationToken));

@@ -19,6 +19,7 @@ internal sealed record ArchiveAccess(
 /// <summary>Keeps a person's history at their operator, encrypted for their own devices and their recovery key.</summary>
 internal sealed class Archive(DeviceSession session, LogReader reader, AudienceWriter audiences)
 {
+    private const int BatchEvents = 32;
     private const int SegmentEvents = 500;
     private const int SegmentBytes = 256 << 10;
     private const int SegmentReceipts = 2_000;
@@ -43,6 +44,11 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
         while (session.Installation.ArchiveKeys.Count > keys);
         session.Installation.ClearNewKeys();
     }
+
+    /// <summary>Whether a batch of events waits, or a receipt, which may only follow its message into the archive.</summary>
+    public bool IsDue() => session.Store.Read(sql =>
+        EventTable.ListUnarchived(sql, skipped: [], refillThrough: 0, BatchEvents).Count == BatchEvents
+        || DeliveryTable.ListOwed(sql).Any());
 
     /// <summary>Lets new devices in, and uploads the events and the receipts that the archive lacks.</summary>
     public async Task UpdateAsync(CancellationToken cancellation)

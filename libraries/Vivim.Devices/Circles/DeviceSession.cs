@@ -25,6 +25,12 @@ internal sealed record DeviceOptions(VivimClient Client, SigningKey Key, Did Per
     /// <summary>The calls for the files of messages.</summary>
     public IDeviceFiles Files { get; init; } = new DeviceFiles(Client.Content(Key));
 
+    /// <summary>
+    /// Learns that a sent message is not yet in the archive, and must then see to a synchronisation.
+    /// Without it, each message is archived at once.
+    /// </summary>
+    public Action? OnArchiveDeferred { get; init; }
+
     /// <summary>The device's clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
@@ -74,14 +80,20 @@ internal sealed class DeviceSession
 
     public KeyDirectory Directory { get; }
 
+    /// <summary>What earlier operations of this opening have read.</summary>
+    public required RememberedKeys Remembered { get; init; }
+
+    /// <summary>What the called node has said of its operator. Null until the mailbox is connected.</summary>
+    public GetMailboxResponse? Operator { get; set; }
+
     /// <summary>The name of the called node's operator.</summary>
-    public string Home { get; set; } = "";
+    public string Home => Operator?.Home ?? "";
 
     /// <summary>What that operator lets its people send.</summary>
-    public ChatMessageOptions? MessageOptions { get; set; }
+    public ChatMessageOptions? MessageOptions => Operator?.Options;
 
     /// <summary>Whether that operator drops what is withdrawn. One that runs 0.2.0 does not.</summary>
-    public bool HasWithdrawals { get; set; }
+    public bool HasWithdrawals => Operator?.HasWithdrawals == true;
 
     /// <summary>The operators that have not answered in this operation.</summary>
     public HashSet<string> AwayHomes { get; } = [];

@@ -30,6 +30,19 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
     public Task WriteAsync(LocalCircle circle, EventRow? sent, CancellationToken cancellation) => writer.AppendAsync(
         circle, async () => CreateDraft(circle, await PrepareAsync(circle, cancellation), sent), cancellation);
 
+    /// <summary>Sends an event to remembered members, in one call.</summary>
+    /// <returns>False if something has changed, and the event still waits.</returns>
+    public async Task<bool> TryWriteAtOnceAsync(SendingView view, EventRow sent, CancellationToken cancellation)
+    {
+        var circle = session.GetCircle(view.Circle);
+        var members = view.Members.Members;
+        if (!circle.State.Roster.ListJoined().SequenceEqual(members.Select(member => member.Person))) return false;
+
+        var draft = CreateDraft(circle, Prepare(circle, circle.State.Roster, members), sent);
+        draft.Effects!.Condition = view.Members.Condition;
+        return await writer.TryAppendAtOnceAsync(circle, draft, cancellation);
+    }
+
     /// <summary>Sends the first of some events as one batch, to a circle that this device has just written to.</summary>
     /// <returns>How many the home has taken. It is 0 if the group needs a commit, or the home has refused the batch.</returns>
     public async Task<int> WriteBatchAsync(LocalCircle circle, IEnumerable<EventRow> waiting, CancellationToken cancellation)
@@ -83,22 +96,28 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
 
     private async Task<PreparedEpoch> PrepareAsync(LocalCircle circle, CancellationToken cancellation)
     {
-        var state = circle.State;
         if (circle.Readers is not { } roster || roster.RoleOf(session.Self) < CircleRole.Member)
         {
             throw new VivimException(ErrorReason.CircleForbidden.Name, "only the circle's members may write to it");
         }
 
-        var members = await session.Directory.LoadAsync([.. roster.ListJoined()], cancellation);
+        var loaded = await session.Directory.LoadMembersAsync([.. roster.ListJoined()], cancellation);
+        session.Remembered.Add(session, circle, loaded);
+        var epoch = Prepare(circle, roster, loaded.Members);
+
+        // Members who have not yet followed a move or a merge must not have to wait for a resend.
+        epoch.Leafless.AddRange(await session.Directory.LoadAsync([.. RosterMerge.ListReturning(circle.State)], cancellation));
+        return epoch;
+    }
+
+    private PreparedEpoch Prepare(LocalCircle circle, Roster roster, List<Addressee> members)
+    {
         var packet = new CirclePacket
         {
-            Epoch = state.Epoch,
+            Epoch = circle.State.Epoch,
             Recipient = circle.Kind == CircleKind.Direct ? roster.PeerOf(session.Self) : "",
         };
         var group = ReconcileOrRestart(circle, members, packet, out var leafless);
-
-        // Members who have not yet followed a move or a merge must not have to wait for a resend.
-        leafless.AddRange(await session.Directory.LoadAsync([.. RosterMerge.ListReturning(state)], cancellation));
         return new PreparedEpoch(group, packet, roster, members, leafless);
     }
 

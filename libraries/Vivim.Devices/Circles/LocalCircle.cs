@@ -25,6 +25,9 @@ internal sealed class LocalCircle(string id, CircleState state, DeviceStore stor
     /// <summary>How far this operation has come with healing the log.</summary>
     public HealingState Healing { get; set; } = new(HealingPhase.Following);
 
+    /// <summary>The page after the cursor, if it has come with the answer to an entry and is not yet read.</summary>
+    public ReadEntriesResponse? NextPage { get; set; }
+
     /// <summary>Null while this device has no leaf.</summary>
     public MlsGroup? Group
     {

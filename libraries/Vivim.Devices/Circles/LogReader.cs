@@ -23,6 +23,10 @@ internal sealed class LogReader(DeviceSession session)
 
     private readonly EntryReader entries = new(session);
 
+    /// <summary>Returns the request for the page after a circle's cursor.</summary>
+    public static ReadEntriesRequest AskForNext(LocalCircle circle) =>
+        Complete(circle, new() { After = circle.State.Cursor, Anchor = circle.State.Anchor });
+
     /// <summary>Reads up to the head, and heals a log that has gone back.</summary>
     /// <returns>False if the node has no such circle for this person.</returns>
     public async Task<bool> ReadAsync(LocalCircle circle, CancellationToken cancellation)
@@ -117,12 +121,16 @@ internal sealed class LogReader(DeviceSession session)
         session.Save(circle);
     }
 
+    private static ReadEntriesRequest Complete(LocalCircle circle, ReadEntriesRequest request) =>
+        new(request) { Circle = circle.Id, WithHealing = true, WithReleases = true, WithBlockedVotes = true };
+
     /// <returns>The last page, or null if the node has no such circle for this person.</returns>
     private async Task<ReadEntriesResponse?> ReadToHeadAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var state = circle.State;
-        while (await ReadPageAsync(circle, new() { After = state.Cursor, Anchor = state.Anchor }, cancellation) is { } page)
+        while ((circle.NextPage ?? await ReadPageAsync(circle, AskForNext(circle), cancellation)) is { } page)
         {
+            circle.NextPage = null;
             var before = state.Cursor;
             foreach (var (logged, entry) in await DecodePageAsync(circle, page, cancellation))
             {
@@ -169,13 +177,9 @@ internal sealed class LogReader(DeviceSession session)
     private async Task<ReadEntriesResponse?> ReadPageAsync(
         LocalCircle circle, ReadEntriesRequest request, CancellationToken cancellation)
     {
-        request.Circle = circle.Id;
-        request.WithHealing = true;
-        request.WithReleases = true;
-        request.WithBlockedVotes = true;
         try
         {
-            return await session.Service.ReadEntriesAsync(request, cancellation);
+            return await session.Service.ReadEntriesAsync(Complete(circle, request), cancellation);
         }
         catch (VivimException e) when (e.Reason == ErrorReason.CircleUnknown.Name)
         {

@@ -74,6 +74,32 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         }
     }
 
+    /// <summary>Appends an entry that has a condition, without reading the log first.</summary>
+    /// <returns>False if the node has refused it. It is not pending then.</returns>
+    public async Task<bool> TryAppendAtOnceAsync(LocalCircle circle, EntryDraft draft, CancellationToken cancellation)
+    {
+        await SignAsync(circle, [draft], session.Home, cancellation);
+        ulong sequence;
+        try
+        {
+            sequence = await SendOrDropAsync(circle, cancellation);
+        }
+        catch (VivimException e) when (IsFinal(e))
+        {
+            return false;
+        }
+        catch (VivimException e) when (e.WasNeverSent)
+        {
+            // So a message that is written without a connection can still be cancelled.
+            PendingEntries.Drop(circle.State);
+            session.Save(circle);
+            throw;
+        }
+
+        await AwaitEchoAsync(circle, sequence, cancellation);
+        return true;
+    }
+
     /// <summary>Appends messages as one batch, to a circle that was just read.</summary>
     /// <returns>False if the home has taken none of them, as an older one does.</returns>
     public async Task<bool> TryAppendAsync(LocalCircle circle, IReadOnlyList<EntryDraft> drafts, CancellationToken cancellation)
@@ -205,11 +231,21 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
     {
         var pending = circle.State.Pending;
         if (pending.Following.Count > 0) return await SendBatchAsync(circle, [pending, .. pending.Following], cancellation);
-        var answer = await session.Service.AppendEntryAsync(pending.Request, cancellation);
+        var answer = pending.Condition is null
+            ? await session.Service.AppendEntryAsync(pending.Request, cancellation)
+            : await AppendAndReadAsync(circle, pending, cancellation);
         pending.Stamp = answer.Stamp;
         PendingEntries.Acknowledge(session, circle, answer.Sequence);
         session.Save(circle);
         return answer.Sequence;
+    }
+
+    private async Task<AppendEntryResponse> AppendAndReadAsync(LocalCircle circle, PendingEntry pending, CancellationToken cancellation)
+    {
+        var request = new AppendAndReadRequest { Append = pending.Request, Keys = pending.Condition, Read = LogReader.AskForNext(circle) };
+        var answer = await session.Service.AppendAndReadAsync(request, cancellation);
+        circle.NextPage = answer.Page;
+        return answer.Appended ?? new AppendEntryResponse();
     }
 
     private async Task<ulong> SendBatchAsync(LocalCircle circle, List<PendingEntry> batch, CancellationToken cancellation)

@@ -22,7 +22,6 @@ internal sealed class Mailbox
     private readonly GroupWriter groups;
     private readonly Withdrawer withdrawer;
     private bool lacksEndpoint;
-    private long keepHeadersMs;
 
     public Mailbox(DeviceSession session)
     {
@@ -55,10 +54,8 @@ internal sealed class Mailbox
                 ErrorReason.MethodUnknown.Name, "the node runs 0.1: its operator must upgrade to 0.2.0 or later");
         }
 
-        session.Home = mailbox.Home;
-        session.MessageOptions = mailbox.Options;
-        session.HasWithdrawals = mailbox.HasWithdrawals;
-        keepHeadersMs = mailbox.KeepHeadersMs;
+        mailbox.Items.Clear();
+        session.Operator = mailbox;
         var key = session.Options.Key.PublicKey;
         await session.Chain.LoadSelfAsync(session.Self, key, cancellation);
         var self = session.Chain[session.Self];
@@ -78,6 +75,16 @@ internal sealed class Mailbox
         await session.Installation.ShowUseAsync(session.Service, session.Home, session.Opening, cancellation);
         if (claim == MailboxClaim.Move && named != mailbox.Home) await EndpointClaim.NameAsync(session, cancellation);
         lacksEndpoint = claim == MailboxClaim.IfMissing && mailbox.HasPeers && named is null;
+    }
+
+    /// <summary>In place of <see cref="ConnectAsync"/> and a flush, sends the only waiting event of a conversation in one call.</summary>
+    /// <returns>False if the conversation needs more than that. The event still waits then.</returns>
+    public async Task<bool> TrySendAtOnceAsync(SendingView view, EventRow sent, CancellationToken cancellation)
+    {
+        if (!Outbox.IsPlain(view.Circle, sent) || !session.Chain.TryRecall(view.Keys)) return false;
+        session.Operator = view.Operator;
+        await session.Installation.ShowUseAsync(session.Service, session.Home, session.Opening, cancellation);
+        return Outbox.IsAllowed(sent.Event) && await groups.TryWriteAtOnceAsync(view, sent, cancellation);
     }
 
     /// <summary>Makes the person reachable from other operators, if that is wanted and missing.</summary>
@@ -109,10 +116,15 @@ internal sealed class Mailbox
     /// Shows changes of keys, updates the archive, and withdraws what is deleted. No failure of the node ends it, since
     /// the operation before it has taken effect.
     /// </summary>
-    public async Task CompleteAsync(CancellationToken cancellation)
+    /// <param name="mayDefer">Whether a few events may wait for a later update of the archive.</param>
+    public async Task CompleteAsync(CancellationToken cancellation, bool mayDefer = false)
     {
         await WarnAsync("a change of key cannot be shown", () => KeyChanges.AnnounceAsync(session, cancellation));
-        await WarnAsync("your archive is not up to date", () => Archive.UpdateAsync(cancellation));
+        if (!mayDefer || Archive.IsDue())
+        {
+            await WarnAsync("your archive is not up to date", () => Archive.UpdateAsync(cancellation));
+        }
+
         await WarnAsync("deleted messages are not yet withdrawn", () => withdrawer.RunAsync(cancellation));
         session.Store.Commit();
 
@@ -212,6 +224,7 @@ internal sealed class Mailbox
         var state = session.Store.ReadRecord(RecordName, MailboxState.Parser);
         var awayMs = session.NowMs - state.SyncedMs;
         if (awayMs < TimeSpan.MillisecondsPerDay) return;
+        var keepHeadersMs = session.Operator!.KeepHeadersMs;
         if (state.SyncedMs > 0 && keepHeadersMs > 0 && awayMs > keepHeadersMs)
         {
             session.Report.Warnings.Add(

@@ -104,6 +104,32 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         || failure.Reason == ErrorReason.FileTakenDown.Name
         || failure.Reason == ErrorReason.InvalidArgument.Name;
 
+    /// <summary>Whether an event without files waits alone, for a circle that needs nothing settled, merged or accepted first.</summary>
+    public bool IsPlain(string circle, EventRow sent)
+    {
+        var conversation = sent.Record.Conversation;
+        return sent.Event is { Delete: null, Message: null or { Attachments: [] } }
+            && ListWaiting(conversation) is [var only]
+            && only.Record.Id == sent.Record.Id
+            && session.GetCircle(circle).State
+                is { Pending: null, IsRewound: false, IsLeaving: false, IsShutOut: false, Successor: "", Merge: null }
+            && session.Store.ListCircles(conversation).TrueForAll(id => session.GetCircle(id).State.Status != MailboxStatus.Request);
+    }
+
+    /// <summary>As <see cref="RequireAllowed"/>, without the cause.</summary>
+    public bool IsAllowed(MessageEvent sent)
+    {
+        try
+        {
+            RequireAllowed(session, sent);
+            return true;
+        }
+        catch (Exception e) when (e is VivimException or MalformedException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The conversations that have waiting events.</summary>
     public List<string> ListConversations() =>
         [.. session.Store.Read(EventTable.ListOutbox).Select(row => row.Record.Conversation).Distinct()];

@@ -59,6 +59,15 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         }
     }
 
+    /// <summary>Takes what an earlier operation has read, unless any operation has seen one of those keys revoked since.</summary>
+    public bool TryRecall(IReadOnlyDictionary<string, PersonKeys> earlier)
+    {
+        var seen = earlier.SelectMany(person => person.Value.Keys.Keys.Select(key => FindKnown(person.Key, key)));
+        if (!seen.All(key => key is { RevokedMs: 0, RevokedHeight: 0 })) return false;
+        foreach (var (person, keys) in earlier) persons[person] = keys;
+        return true;
+    }
+
     /// <summary>Reads the device's person, and waits only if its own key has no proof yet.</summary>
     public async Task LoadSelfAsync(string self, PublicKey key, CancellationToken cancellation)
     {

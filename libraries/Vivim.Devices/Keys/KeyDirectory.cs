@@ -24,6 +24,10 @@ internal sealed record Addressee(
     public required IReadOnlyList<PublicKey> SealingKeys { get; init; }
 }
 
+/// <summary>The members of a circle as one read has shown them.</summary>
+/// <param name="Condition">Lets the node confirm that nothing has changed since. Null if it cannot.</param>
+internal sealed record MemberKeys(List<Addressee> Members, KeysCondition? Condition);
+
 /// <summary>Fetches key packages, and keeps only those that a current key of the chain vouches for.</summary>
 internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, string chainId, TimeProvider clock)
 {
@@ -63,14 +67,25 @@ internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, st
     }
 
     /// <summary>Reads the persons' keys and packages as they are now.</summary>
-    public async Task<List<Addressee>> LoadAsync(IReadOnlyList<string> persons, CancellationToken cancellation)
+    public async Task<List<Addressee>> LoadAsync(IReadOnlyList<string> persons, CancellationToken cancellation) =>
+        (await LoadMembersAsync(persons, cancellation)).Members;
+
+    /// <inheritdoc cref="LoadAsync"/>
+    public async Task<MemberKeys> LoadMembersAsync(IReadOnlyList<string> persons, CancellationToken cancellation)
     {
         List<Addressee> found = [];
+        KeysCondition? condition = null;
         foreach (var batch in persons.Chunk(BatchSize))
         {
             var answer = await service.ListKeyPackagesAsync(
                 new ListKeyPackagesRequest { Persons = { batch } }, cancellation);
+            // After the version, so that the keys are at least as new. A key without a proof would stay left out.
             await chain.LoadAsync(batch, cancellation);
+            if (batch.Length == persons.Count && !answer.Version.IsEmpty && batch.All(person => chain[person].Unproven.Count == 0))
+            {
+                condition = new KeysCondition { Persons = { batch }, Version = answer.Version };
+            }
+
             foreach (var (i, person) in batch.Index())
             {
                 var listed = answer.Persons.ElementAtOrDefault(i) ?? new PersonKeyPackages { IsUnknown = true };
@@ -84,6 +99,6 @@ internal sealed class KeyDirectory(IMessagingClient service, ChainKeys chain, st
             }
         }
 
-        return found;
+        return new MemberKeys(found, condition);
     }
 }

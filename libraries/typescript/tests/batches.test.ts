@@ -61,6 +61,7 @@ mock.method(ChainKeys.prototype, "get", (person: string) => {
 });
 mock.method(device.messaging, "listKeyPackages", async ({ persons }: { persons: string[] }) => ({
   persons: persons.map((person) => ({ keyPackages: [packages.get(person)].filter(Boolean), isUnknown: false })),
+  version: new Uint8Array(),
 }));
 mock.method(device.messaging, "publishKeyPackage", async ({ keyPackage }: { keyPackage: Uint8Array }) =>
   packages.set(user.did, keyPackage),

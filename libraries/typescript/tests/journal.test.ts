@@ -130,7 +130,11 @@ function mockNode(mock: TestContext["mock"], did: string, readState: (asked: Uin
   const submit = mock.method(prover.endpoint.chain, "submit", () => Promise.reject(new Error("submitted")));
   const send = mock.fn(async () => {});
   const resender = { prover, content, storage, did, key, send, onWarning() {} };
-  return { submit, send, resend: async () => resendActions(resender, await listJournal(storage, did), HEIGHT) };
+  return {
+    submit,
+    send,
+    resend: async () => resendActions(resender, await listJournal(storage, did), { height: HEIGHT, slot: 0n }),
+  };
 }
 
 test("an account's deletion is signed again only with a nonce that the first one has made stale", async ({ mock }) => {

@@ -38,6 +38,7 @@ mock.method(ChainKeys.prototype, "get", (person: string) => {
 });
 mock.method(device.messaging, "listKeyPackages", async ({ persons }: { persons: string[] }) => ({
   persons: persons.map(() => ({ keyPackages: [], isUnknown: false })),
+  version: new Uint8Array(),
 }));
 mock.method(device.messaging, "appendEntry", async ({ entry }: AppendEntryRequest) => {
   ok(entry);

@@ -64,7 +64,7 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
 
     public Task<ListKeyPackagesResponse> ListKeyPackagesAsync(
         ListKeyPackagesRequest request, CancellationToken cancellationToken = default) =>
-        Call(() => Node.ListKeyPackages(request, cancellationToken));
+        Call(() => Node.ListKeyPackages(caller.Origin, request, cancellationToken));
 
     public Task<AppendEntryResponse> AppendEntryAsync(
         AppendEntryRequest request, CancellationToken cancellationToken = default)
@@ -77,6 +77,21 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
             await stored(request.Entry, answer.Sequence);
             return answer;
         });
+    }
+
+    public async Task<AppendAndReadResponse> AppendAndReadAsync(
+        AppendAndReadRequest request, CancellationToken cancellationToken = default)
+    {
+        OnSubmit(request.Append.Entry);
+        if (AppendsLeft-- == 0) CallsLeft = 0;
+        var response = await Call(async () =>
+        {
+            var answer = await Node.AppendAndRead(caller, request, cancellationToken);
+            await stored(request.Append.Entry, answer.Appended.Sequence);
+            return answer;
+        });
+        if (response.Page is { } page) OnRead(request.Read, page);
+        return response;
     }
 
     public Task<AppendEntriesResponse> AppendEntriesAsync(

@@ -47,7 +47,12 @@ export type Effects = {
   archived?: string[];
   markers?: string[];
   resent?: string[];
+  /** Set if it was encrypted to remembered keys, which the node must confirm. */
+  condition?: KeysCondition;
 };
+
+/** The persons and the version of an answer of ListKeyPackages. */
+export type KeysCondition = { persons: string[]; version: Uint8Array };
 
 /** An entry that may have left, and has not come back in the log. */
 export type PendingEntry = Effects & {

@@ -39,6 +39,7 @@ export async function followMailbox(device: MessageDevice, options: FollowOption
       if (isRetryable(error) || isClockSkew(error)) onRetry?.(error);
       else await onRefusal(error);
     }
+    device.remembered.clear();
     // A node that was away may have been restored, and lack the key package.
     device.shownUseMs = 0;
     await backOff(attempt, signal);

@@ -12,6 +12,7 @@ import {
   mayHaveLeft,
   retry,
   tryFail,
+  trySendAtOnce,
   tryWithdraw,
 } from "./circles/outbox.ts";
 import { Stage } from "./database.ts";
@@ -19,7 +20,7 @@ import type { MessageDevice } from "./device.ts";
 import { decodeEvent, listOutbox } from "./events/table.ts";
 import { causeOf, isPassing, reasonOf } from "./failures.ts";
 import { LOCK } from "./store.ts";
-import { run } from "./turn.ts";
+import { run, takeTurn } from "./turn.ts";
 
 /**
  * `isDelivered` says that the circle's operator has the event, and nothing of its readers. If not, it waits in the
@@ -168,6 +169,10 @@ async function tryUpload(device: MessageDevice, earlier: ReceivedEvent[], record
 async function flushFor(device: MessageDevice, record: ReceivedEvent): Promise<Sent> {
   const { id, conversation } = record;
   const { action } = decodeEvent(record);
+  const isKnown = device.remembered.find(conversation) !== undefined;
+  if (isKnown && (await takeTurn(device, (session) => trySendAtOnce(session, record))))
+    return { id, isDelivered: true, isDelayed: false };
+
   const sent = await run(device, "if-missing", async (session): Promise<Sent> => {
     const isCancelled = action.case === "message" && !(await session.database.get("events", id));
     await flush(session, await session.findNewest(conversation));

@@ -6,13 +6,23 @@ import { LOCK } from "./store.ts";
 
 /** Runs an operation with the store locked and the mailbox connected. */
 export function run<T>(device: MessageDevice, claim: Claim, operation: (session: Session) => Promise<T>): Promise<T> {
+  return takeTurn(device, async (session) => {
+    await connect(session, claim);
+    return operation(session);
+  });
+}
+
+/** Runs an operation with the store locked. */
+export function takeTurn<T>(device: MessageDevice, operation: (session: Session) => Promise<T>): Promise<T> {
   return device.storage.locks.run(LOCK, async () => {
     const session = await Session.begin(device);
     try {
-      await connect(session, claim);
       const result = await operation(session);
       await session.staging.commit();
       return result;
+    } catch (error) {
+      device.remembered.clear();
+      throw error;
     } finally {
       session.showChanges();
       if (session.warnings.length > 0) device.host.publish("messageWarnings", session.warnings);

@@ -38,7 +38,14 @@ const MAX_END_MS = 253_402_300_799_999n;
 export type DeviceEnd = Pick<DeviceRecord, "lastHeight" | "endMs">;
 
 /** A key with limited rights. It ends after `lastHeight`, or at the time `endMs`. 0 means that it has no such end. */
-export type DeviceRecord = { key: string; name: string; purpose: string; permissions: number[]; lastHeight: bigint; endMs: bigint };
+export type DeviceRecord = {
+  key: string;
+  name: string;
+  purpose: string;
+  permissions: number[];
+  lastHeight: bigint;
+  endMs: bigint;
+};
 
 /** A label in force. `appeal` is the reason of its owner's appeal, or empty. */
 export type LabelRecord = { value: string; reason: string; appeal: string };

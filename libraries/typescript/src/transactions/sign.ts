@@ -53,7 +53,8 @@ export async function signEntry(prover: Prover, entry: Entry, key: Key): Promise
   body.chainId = prover.genesis.chainId;
   body.nonce = nonce;
   body.expiryHeight = lastHeight && lastHeight < height + LIFETIME ? lastHeight : height + LIFETIME;
-  body.expirySlot = slot && !lastHeight ? slot + LIFETIME : 0n;
+  // An addition is the proof of a device's former key, also for readers of 0.2.0, which refuse an unknown field.
+  body.expirySlot = slot && !lastHeight && action.case !== "addDevice" ? slot + LIFETIME : 0n;
   if (body.expiryHeight <= height) throw new ActionRefused("SIGNER_NOT_AUTHORIZED");
 
   let document: Signed["document"];

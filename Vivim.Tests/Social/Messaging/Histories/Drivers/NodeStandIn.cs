@@ -39,6 +39,7 @@ internal sealed class NodeStandIn(
         "PublishKeyPackage" => await Acknowledge(connection.PublishKeyPackageAsync(Parse<V1.PublishKeyPackageRequest>(request))),
         "ListKeyPackages" => await connection.ListKeyPackagesAsync(Parse<V1.ListKeyPackagesRequest>(request)),
         "AppendEntry" => await connection.AppendEntryAsync(Parse<V1.AppendEntryRequest>(request)),
+        "AppendAndRead" => await connection.AppendAndReadAsync(Parse<V1.AppendAndReadRequest>(request)),
         "AppendEntries" => await connection.AppendEntriesAsync(Parse<V1.AppendEntriesRequest>(request)),
         "RestoreEntries" => await connection.RestoreEntriesAsync(Parse<V1.RestoreEntriesRequest>(request)),
         "ReadEntries" => await connection.ReadEntriesAsync(Parse<V1.ReadEntriesRequest>(request)),

@@ -14,9 +14,10 @@ import { nameReaders } from "../events/readers.ts";
 import { decodeEvent } from "../events/table.ts";
 import { invariant } from "../failures.ts";
 import { listReturning } from "../healing/roster-merge.ts";
-import { type Addressee, convertKey, loadAddressees } from "../keys/directory.ts";
+import { type Addressee, convertKey, loadAddressees, loadMembers } from "../keys/directory.ts";
 import type { LocalCircle } from "./local-circle.ts";
-import { append, type Draft, tryAppendBatch } from "./log-writer.ts";
+import { append, type Draft, tryAppend } from "./log-writer.ts";
+import type { SendingView } from "./remembered-keys.ts";
 import { getPeer, listJoined, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
 
@@ -36,6 +37,17 @@ const MAX_BATCH_BYTES = 128 * 1024;
 /** Sends an event. Without one, it only renews the group. */
 export async function writeToGroup(session: Session, circle: LocalCircle, record?: ReceivedEvent): Promise<void> {
   await append(session, circle, async () => createDraft(session, circle, await prepare(session, circle), record));
+}
+
+/** Sends an event to remembered members, in one call. Returns false if something has changed, and the event still waits. */
+export async function tryWriteAtOnce(session: Session, view: SendingView, record: ReceivedEvent): Promise<boolean> {
+  const { members, condition } = view;
+  const circle = await session.getCircle(view.circle);
+  const { roster } = circle;
+  if (listJoined(roster).join() !== members.map(({ person }) => person).join()) return false;
+  const epoch = { ...(await reconcileOrRestart(session, circle, members)), roster, members };
+  const draft = await createDraft(session, circle, epoch, record);
+  return tryAppend(session, circle, [{ ...draft, effects: { ...draft.effects, condition } }]);
 }
 
 /**
@@ -58,7 +70,7 @@ export async function writeBatchToGroup(
     bytes += toBinary(EntryPayloadSchema, create(EntryPayloadSchema, draft.payload)).length;
     if (bytes >= MAX_BATCH_BYTES) break;
   }
-  return (await tryAppendBatch(session, circle, drafts)) ? drafts.length : 0;
+  return (await tryAppend(session, circle, drafts)) ? drafts.length : 0;
 }
 
 async function prepare(session: Session, circle: LocalCircle): Promise<PreparedEpoch> {
@@ -66,7 +78,13 @@ async function prepare(session: Session, circle: LocalCircle): Promise<PreparedE
   if (!roster || roleOf(roster, session.self) < CircleRole.MEMBER) {
     throw new Refusal("CIRCLE_FORBIDDEN", "Only the circle's members may write to it.");
   }
-  const members = await loadAddressees(session.device, session.chain, listJoined(roster));
+  const { members, condition } = await loadMembers(session.device, session.chain, listJoined(roster));
+  const { home, chain } = session;
+  if (session.isAtHome && circle.home === home && chain.get(session.self).keys.has(session.key)) {
+    const keys = new Map(members.map(({ person }) => [person, chain.get(person)]));
+    const view = { circle: circle.id, home, members, condition, keys, readMs: Date.now() };
+    session.device.remembered.add(circle.state.conversation, view);
+  }
   const reconciled = await reconcileOrRestart(session, circle, members);
   // Members who have not yet followed a move or a merge must not have to wait for a resend.
   reconciled.leafless.push(...(await loadAddressees(session.device, session.chain, listReturning(circle.state))));

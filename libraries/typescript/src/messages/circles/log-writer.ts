@@ -8,7 +8,11 @@ import {
   EntryPayloadSchema,
   type Succession,
 } from "../../gen/vivim/v1/circle_pb.js";
-import { AppendEntryRequestSchema } from "../../gen/vivim/v1/messaging_pb.js";
+import {
+  AppendEntryRequestSchema,
+  type AppendEntryResponse,
+  AppendEntryResponseSchema,
+} from "../../gen/vivim/v1/messaging_pb.js";
 import { isRetryable, Refusal } from "../../node/errors.ts";
 import type { Effects, PendingEntry } from "../database.ts";
 import type { MessageDevice } from "../device.ts";
@@ -17,6 +21,7 @@ import { markFailed } from "../tables/delivery.ts";
 import { deriveCircleId, isAudience, signEntry } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { readLog } from "./log-reader.ts";
+import { askForPage } from "./pages.ts";
 import { abandon, acknowledge, chainEntries, hasExpired, isWithdrawal, listEntries } from "./pending-entries.ts";
 import type { Session } from "./session.ts";
 
@@ -72,8 +77,11 @@ export async function append(
   }
 }
 
-/** Appends messages as one batch, to a circle that was just read. Returns false if the home has refused them all. */
-export async function tryAppendBatch(session: Session, circle: LocalCircle, drafts: Draft[]): Promise<boolean> {
+/**
+ * Appends messages as one batch, to a circle that was just read, or an entry that has a condition. Returns false if the
+ * home has refused them all.
+ */
+export async function tryAppend(session: Session, circle: LocalCircle, drafts: Draft[]): Promise<boolean> {
   const pending = await storePending(session, circle, drafts, circle.home);
   let sequence: bigint;
   try {
@@ -207,7 +215,7 @@ async function send(session: Session, circle: LocalCircle, pending: PendingEntry
   let sequence: bigint;
   try {
     if (pending.following) sequence = await sendBatch(session.device, pending);
-    else ({ sequence, stamp: pending.stamp } = await session.device.messaging.appendEntry(pending.request));
+    else ({ sequence, stamp: pending.stamp } = await sendOne(session, circle, pending));
   } catch (error) {
     if (!isFinal(error)) throw error;
     // A home checks the quota before it sees that a batch is a repeat.
@@ -224,6 +232,15 @@ async function send(session: Session, circle: LocalCircle, pending: PendingEntry
   }
   await session.save(circle);
   return sequence;
+}
+
+async function sendOne(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<AppendEntryResponse> {
+  const { request, condition } = pending;
+  if (!condition) return session.device.messaging.appendEntry(request);
+  const read = askForPage(circle, circle.state.cursor);
+  const { appended, page } = await session.device.messaging.appendAndRead({ append: request, keys: condition, read });
+  if (page) session.pages.keep(circle, read.after, page);
+  return appended ?? create(AppendEntryResponseSchema);
 }
 
 async function sendBatch(device: MessageDevice, pending: PendingEntry): Promise<bigint> {

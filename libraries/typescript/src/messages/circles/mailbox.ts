@@ -76,6 +76,7 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
   if (claim === "move" && named !== home && signingKey !== session.key) {
     throw new Refusal("MAILBOX_ELSEWHERE", "Only the device with your signing key can move your mailbox.");
   }
+  session.isAtHome = named === undefined ? !hasPeers : named === home;
   if (options) session.staging.add((transaction) => transaction.objectStore("records").put(options, "options"));
   session.hasChanged ||= session.installation.state.publishedAt !== home;
   await session.installation.showUse(home);

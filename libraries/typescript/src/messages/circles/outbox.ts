@@ -25,7 +25,7 @@ import { findNewest } from "../tables/lineage.ts";
 import { addUpload, type StoredFile } from "../tables/uploads.ts";
 import { postToFriends } from "./audience-writer.ts";
 import { SALT_BYTES } from "./entry.ts";
-import { writeBatchToGroup, writeToGroup } from "./group-writer.ts";
+import { tryWriteAtOnce, writeBatchToGroup, writeToGroup } from "./group-writer.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { openCircle, requireSettled, settle } from "./log-writer.ts";
 import { listEntries } from "./pending-entries.ts";
@@ -160,6 +160,24 @@ export async function flush(session: Session, conversation: string): Promise<voi
     answered.state.status = MailboxStatus.ACTIVE;
     await session.save(answered);
   }
+}
+
+/** In place of a connection and a flush, sends the only waiting event of a conversation in one call, if that suffices. */
+export async function trySendAtOnce(session: Session, record: ReceivedEvent): Promise<boolean> {
+  const { device, database } = session;
+  const view = device.remembered.find(record.conversation);
+  if (!view || decodeEvent(record).action.case === "delete" || listFiles(record).length > 0) return false;
+  const waiting = (await listOutbox(database)).filter(({ conversation }) => conversation === record.conversation);
+  const [only] = waiting;
+  if (waiting.length > 1 || only?.id !== record.id) return false;
+
+  const { pending, isRewound, isLeaving, isShutOut, successor, merge } = (await session.getCircle(view.circle)).state;
+  if (pending || isRewound || isLeaving || isShutOut || successor || merge) return false;
+  if ((await session.listUnaccepted()).has(record.conversation)) return false;
+  if (!(await session.chain.tryRecall(view.keys))) return false;
+  session.home = view.home;
+  await session.installation.showUse(view.home);
+  return tryWriteAtOnce(session, view, only);
 }
 
 /** As `flush`. A message that its circle refuses stays as failed. A mere change goes, since its author cannot see it. */

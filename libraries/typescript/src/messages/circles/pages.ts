@@ -1,6 +1,11 @@
 // Fetches the pages of a log, and checks the form and the signatures of their entries.
+import { create } from "@bufbuild/protobuf";
 import type { LoggedEntry } from "../../gen/vivim/v1/circle_pb.js";
-import type { ReadEntriesResponse } from "../../gen/vivim/v1/messaging_pb.js";
+import {
+  type ReadEntriesRequest,
+  ReadEntriesRequestSchema,
+  type ReadEntriesResponse,
+} from "../../gen/vivim/v1/messaging_pb.js";
 import { ensure } from "../../protocol/encoding.ts";
 import { MAX_SEQUENCE } from "../events/rules.ts";
 import { reasonOf } from "../failures.ts";
@@ -11,6 +16,13 @@ import type { Session } from "./session.ts";
 /** Undefined if the node has no such circle for this person. */
 export type Page = ReadEntriesResponse | undefined;
 
+/** Returns the request for the entries after a sequence. */
+export function askForPage({ id, state }: LocalCircle, after: bigint): ReadEntriesRequest {
+  const anchor = after === state.cursor ? state.anchor : 0n;
+  const flags = { withHealing: true, withReleases: true, withBlockedVotes: true };
+  return create(ReadEntriesRequestSchema, { circle: id, after, anchor, ...flags });
+}
+
 /** Returns the entries after a sequence. */
 export async function readPage(
   session: Session,
@@ -20,17 +32,8 @@ export async function readPage(
 ): Promise<Page> {
   const kept = sinceInvitation ? undefined : session.pages.take(circle, after);
   if (kept) return kept;
-  const anchor = after === circle.state.cursor ? circle.state.anchor : 0n;
   try {
-    return await session.device.messaging.readEntries({
-      circle: circle.id,
-      after,
-      anchor,
-      sinceInvitation,
-      withHealing: true,
-      withReleases: true,
-      withBlockedVotes: true,
-    });
+    return await session.device.messaging.readEntries({ ...askForPage(circle, after), sinceInvitation });
   } catch (error) {
     if (reasonOf(error) === "CIRCLE_UNKNOWN") return undefined;
     throw error;

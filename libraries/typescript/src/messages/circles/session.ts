@@ -35,6 +35,8 @@ export class Session {
   isDelayed = false;
   /** The name of the node's operator. */
   home = "";
+  /** Whether other operators find the user's mailbox there, or it talks to none. */
+  isAtHome = false;
   /** For how long it can show that a message has existed. */
   keepHeadersMs = 0;
   /** Whether it drops what is withdrawn. One that runs 0.2.0 does not. */

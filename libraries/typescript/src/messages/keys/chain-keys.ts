@@ -70,6 +70,17 @@ export class ChainKeys {
     }
   }
 
+  /** Takes what an earlier operation has read, unless any operation has seen one of those keys revoked since. */
+  async tryRecall(earlier: Map<string, PersonKeys>): Promise<boolean> {
+    for (const [person, { keys }] of earlier) {
+      const known = await this.#readKnown(person);
+      const isValid = (seen?: KnownKey) => seen !== undefined && seen.revokedMs === undefined && !seen.revokedHeight;
+      if (![...keys.keys()].every((key) => isValid(known.get(key)))) return false;
+    }
+    for (const [person, keys] of earlier) this.#persons.set(person, keys);
+    return true;
+  }
+
   /** Reads the user, and waits only if this device's own key has no proof yet. */
   async loadSelf(self: string, key: string): Promise<void> {
     await this.#read([self]);

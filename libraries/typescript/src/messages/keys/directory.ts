@@ -5,6 +5,7 @@ import { Invalid, toHex } from "../../protocol/encoding.ts";
 import { chunk } from "../bytes.ts";
 import { describeLeaf, type KeyPackage, verifyPackage } from "../crypto/mls.ts";
 import { verifyCredential } from "../crypto/signatures.ts";
+import type { KeysCondition } from "../database.ts";
 import type { MessageDevice } from "../device.ts";
 import type { ChainKeys } from "./chain-keys.ts";
 
@@ -23,6 +24,9 @@ export type Addressee = {
   isUnknown: boolean;
 };
 
+/** The members of a circle as one read has shown them. `condition` lets the node confirm that nothing has changed since. */
+export type MemberKeys = { members: Addressee[]; condition?: KeysCondition };
+
 const BATCH_SIZE = 50;
 
 /** Returns the X25519 form of a did:key, or undefined if that is no point of the curve. */
@@ -36,10 +40,19 @@ export function convertKey(key: string): Uint8Array | undefined {
 
 /** Reads the persons' keys and packages as they are now. */
 export async function loadAddressees(device: MessageDevice, chain: ChainKeys, persons: string[]): Promise<Addressee[]> {
+  return (await loadMembers(device, chain, persons)).members;
+}
+
+/** As `loadAddressees`, with the condition for a later entry. */
+export async function loadMembers(device: MessageDevice, chain: ChainKeys, persons: string[]): Promise<MemberKeys> {
   const found: Addressee[] = [];
+  let condition: KeysCondition | undefined;
   for (const batch of chunk(persons, BATCH_SIZE)) {
     const answer = await device.messaging.listKeyPackages({ persons: batch });
+    // After the version, so that the keys are at least as new. A key without a proof would stay left out.
     await chain.load(batch);
+    const isWhole = batch.length === persons.length && batch.every((person) => chain.get(person).unproven.size === 0);
+    if (isWhole && answer.version.length > 0) condition = { persons, version: answer.version };
     for (const [i, person] of batch.entries()) {
       const { keyPackages = [], isUnknown = true } = answer.persons[i] ?? {};
       const keys = [...chain.get(person).keys.keys()];
@@ -50,7 +63,7 @@ export async function loadAddressees(device: MessageDevice, chain: ChainKeys, pe
       found.push({ person, keys, sealingKeys, installations, isUnknown });
     }
   }
-  return found;
+  return { members: found, condition };
 }
 
 async function verify(

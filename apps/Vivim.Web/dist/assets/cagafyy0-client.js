@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{Cn as t}from"./dafqsn8v-libraries.js";import{n as e}from"./hi5mf7n7-moderation_pb.js";import{hi as r}from"./gz0sh13v-index.js";var i=n({moderation:()=>a}),a=t(e,r);export{a as n,i as t};

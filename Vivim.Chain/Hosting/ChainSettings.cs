@@ -98,12 +98,14 @@ internal sealed record ChainSettings
             Backup = BackupSettings.From(reader),
             Genesis = ReadGenesis(reader),
             Mining = MiningSettings.From(reader),
-            NewestRules = (reader.Flag("testing.trial-rules") ? ExecutionRules.Trial : ExecutionRules.Newest)
-                - (uint)reader.Number("testing.missing-rules-versions", 0, ExecutionRules.Newest - 1),
+            NewestRules = (reader.Flag("testing.trial-rules") ? ExecutionRules.Trial : ExecutionRules.Newest) - ReadMissingRules(reader),
         };
         SettingsRules.Check(settings, reader);
         return settings;
     }
+
+    private static uint ReadMissingRules(SettingsReader reader) =>
+        (uint)reader.Number("testing.missing-rules-versions", 0, ExecutionRules.Newest - 1);
 
     private static GenesisSettings ReadGenesis(SettingsReader reader)
     {
@@ -122,6 +124,7 @@ internal sealed record ChainSettings
             MaxRegistrations = (uint)reader.Number("genesis.max-registrations", 1, uint.MaxValue),
         })
         {
+            RulesVersion = ExecutionRules.Newest - ReadMissingRules(reader),
             Governance = ReadGovernance(reader),
         };
         return GenesisOverrides.Apply(settings, reader);

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
@@ -19,6 +20,9 @@ internal sealed record GenesisSettings(string ChainId, int Validators, ChainPara
 {
     private const ulong ValidatorUnits = 1_000_000 * TokenAmount.UnitsPerViv;
     private const ulong TreasuryUnits = 9_000_000 * TokenAmount.UnitsPerViv;
+
+    /// <summary>The newest that the node knows.</summary>
+    public uint RulesVersion { get; init; } = ExecutionRules.Newest;
 
     /// <summary>Null for a genesis without tokens.</summary>
     public GovernanceParameters? Governance { get; init; }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Vivim.Actors.Parts;
-using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
@@ -303,7 +302,7 @@ internal sealed class NetworkFolder(string folder)
             ? settings.ChainId
             : $"vivim-dev-{RandomNumberGenerator.GetString("abcdefghijkmnpqrstuvwxyz23456789", 4)}",
         Time = clock.GetUtcNow().ToUnixTimeMilliseconds(),
-        RulesVersion = ExecutionRules.Newest,
+        RulesVersion = settings.RulesVersion,
         Validators = [.. validators.Select(key => new GenesisValidator(Did.OfKey(key).ToString(), 1))],
         VotingPower = settings.VotingPower,
         Parameters = settings.Parameters,

@@ -17,16 +17,23 @@ public sealed class BenchmarkPageTests
         Repository.PathOf("docs", "benchmarks.md"),
         new()
         {
+            ["comparison"] = FormatComparison(),
+            ["comparison-cpu"] = FormatCosts(),
             ["community"] = FormatCommunity(),
             ["node"] = FormatNode(GetResult("chain")),
             ["cluster"] = FormatCluster(GetResult("cluster")),
             ["operators"] = FormatOperators(GetResult("operators")),
             ["overload"] = $"{FormatOverload("one node", GetResult("load"))}\n{FormatOverload("a cluster", GetResult("load-cluster"))}",
+            ["calls"] = FormatCalls(GetResult("load-calls")),
             ["messages"] = FormatMessages(GetResult("messages-stored")),
             ["moderation"] = FormatModeration(GetResult("moderation")),
             ["rings"] = FormatRings(GetResult("rings")),
             ["runs"] = FormatRuns(),
         });
+
+    [Fact]
+    public void The_readme_has_the_recorded_comparison() =>
+        GeneratedFile.AssertBlocksCurrent(Repository.PathOf("README.md"), new() { ["comparison"] = FormatComparison() });
 
     [Theory]
     [InlineData(400.0, "400 MB")]
@@ -36,6 +43,42 @@ public sealed class BenchmarkPageTests
         Assert.Equal(expected, $"{new BenchmarkFigure(value, "MB").AtMost(400)}");
 
     private JsonNode GetResult(string name) => runs[name]["result"]!;
+
+    private string FormatComparison()
+    {
+        var run = GetResult("compare");
+        var best = Math.Max(Theirs("posts"), Theirs("postsWide"));
+        return Markdown.FormatTable(["", "VIVIM", "Bluesky", "target"],
+        [
+            Row("from a post until a follower sees it, p50", Read(run, "postUntilSeen.vivim.p50Ms", "ms")
+                .AtMost(Read(run, "postUntilSeen.bluesky.p50Ms").Value!.Value / 2), $"{Read(run, "postUntilSeen.bluesky.p50Ms", "ms")}"),
+            Row("posts a second, by 32 writers who wait", Ours("posts").AtLeast(5 * Theirs("posts")), $"{Theirs("posts")}"),
+            Row("posts a second, at best", Ours("postsWide").AtLeast(12 * best), $"{best}"),
+            Row("likes a second, by 32 writers who wait", Ours("likes").AtLeast(2 * Theirs("likes")), $"{Theirs("likes")}"),
+            Row("encrypted direct messages a second, by 32 senders", Read(GetResult("messages-direct"), "perSecond"), "not published"),
+            Row("home pages a second", Ours("pages").AtLeast(2 * Theirs("pages")), $"{Theirs("pages")}"),
+            Row("peak memory of the servers", Read(run, "peakMemoryMb.vivim", "MB"), $"{Read(run, "peakMemoryMb.bluesky", "MB")}"),
+        ]);
+
+        BenchmarkFigure Ours(string phase) => Read(run, $"{phase}.vivim.perSecond");
+
+        double Theirs(string phase) => Read(run, $"{phase}.bluesky.perSecond").Value!.Value;
+
+        static string[] Row(string name, BenchmarkFigure ours, string theirs) => [name, $"{ours}", theirs, ours.ToRow(name)[^1]];
+    }
+
+    private string FormatCosts() => Markdown.FormatTable(
+        ["server CPU for", "VIVIM", "Bluesky"],
+        [
+            .. from kind in (string[])["post", "like", "page"]
+               select (string[])
+               [
+                   $"a {kind}",
+                   $"{Read(GetResult("compare"), $"{kind}s.vivim.cpuMs", "ms", 1)}",
+                   $"{Read(GetResult("compare"), $"{kind}s.bluesky.cpuMs", "ms", 1)}",
+               ],
+            ["a direct message", $"{Read(GetResult("messages-direct"), "cpuMs", "ms", 1).AtMost(2)}", ""],
+        ]);
 
     private string FormatCommunity() => Markdown.FormatTable(
         ["people", "read, p50", "read, p99", "message, p99", "post until its block, p99", "failed calls", "peak memory"],
@@ -108,6 +151,18 @@ public sealed class BenchmarkPageTests
             $"{Read(level, "committedPerSecond").AtLeast(load > 1 ? 0.9 * peak : 0)}",
             $"{Read(level, "crowd.p50Ms", "ms")}",
             $"{Read(level, "quiet.p99Ms", "ms").AtMost(3_000)}",
+        ]);
+
+    private static string FormatCalls(JsonNode run) => Markdown.FormatTable(
+        ["calls in flight", "committed a second", "latency, p50", "latency, p99"],
+        from level in List(run)
+        let peak = List(run).Max(one => (double)one["perSecond"]!)
+        select (string[])
+        [
+            $"{Read(level, "inFlight")}",
+            $"{Read(level, "perSecond").AtLeast((int)level["inFlight"]! > 2_000 ? 0.9 * peak : 0)}",
+            $"{Read(level, "latency.p50Ms", "ms")}",
+            $"{Read(level, "latency.p99Ms", "ms")}",
         ]);
 
     private static string FormatMessages(JsonNode run) => Markdown.FormatTable(

@@ -62,9 +62,7 @@ public sealed partial class MetricsTests
     public async Task What_waits_in_the_pool_is_counted()
     {
         using var files = new NodeFiles();
-        // After the first block, which comes at once, there is none for as long as the test runs.
-        await using var node = await NodeProcess.StartAsync(
-            files, "consensus.stall-limit = 3600s\n genesis { block-interval = 600s, empty-block-interval = 600s }");
+        await using var node = await NodeProcess.StartAsync(files, NodeProcess.Stalled);
         await Eventually.Async(async () => (await node.Client.GetStatusAsync()).Height == 1);
         var alice = Person.Generate((await node.Client.GetStatusAsync()).ChainId);
         await node.Client.SubmitAsync(alice.Sign(alice.Registration()));

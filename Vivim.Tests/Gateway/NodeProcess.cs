@@ -12,6 +12,13 @@ namespace Vivim.Tests.Gateway;
 /// </summary>
 internal sealed partial class NodeProcess : IAsyncDisposable
 {
+    /// <summary>Settings with which no block follows the first while a test runs. Rules-version 4 has no blocks on demand.</summary>
+    public const string Stalled = """
+        testing.missing-rules-versions = 1
+        consensus.stall-limit = 3600s
+        genesis { block-interval = 600s, empty-block-interval = 600s }
+        """;
+
     /// <summary>Generous: it only bounds a failure.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 

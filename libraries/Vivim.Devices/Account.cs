@@ -66,12 +66,12 @@ public sealed class Account : IDisposable
             key ??= await AccountSetup.OpenKeyAsync(options.Folder, cancellationToken);
             await client.ResendLostAsync(key, cancellationToken);
             var setup = new AccountSetup(options, client, key);
-            var archiveTimer = new ArchiveTimer(options.OnWarning);
-            opened = await setup.OpenDeviceAsync(archiveTimer.NoteDeferred, cancellationToken);
+            var timer = new ArchiveTimer(options.OnWarning);
+            opened = await setup.OpenDeviceAsync(timer.NoteDeferred, cancellationToken);
             await setup.OpenMailboxAsync(opened, cancellationToken);
             var person = await client.AsAsync(key, opened.Person, cancellationToken);
             await setup.TrySetNameAsync(person, cancellationToken);
-            return new Account(options, opened, person, archiveTimer);
+            return new Account(options, opened, person, timer);
         }
         catch
         {

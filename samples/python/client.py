@@ -24,7 +24,7 @@ M = TypeVar("M", bound=Message)
 DEADLINE_SECONDS = 30
 SILENCE_SECONDS = 45
 RECONNECT_MS = 500
-EXPIRY_HEIGHTS = 1000
+LIFETIME = 1000
 
 
 class Failed(Exception):
@@ -48,9 +48,11 @@ class Node:
         return response.next_free_nonce
 
     def complete(self, body: TransactionBody) -> TransactionBody:
-        """Returns a copy of the body with the chain id and an expiry height."""
+        """Returns a copy of the body with the chain id and an expiry."""
         status: chain.GetStatusResponse = call(self._chain.GetStatus, chain.GetStatusRequest())
-        completed = TransactionBody(chain_id=status.chain_id, expiry_height=status.height + EXPIRY_HEIGHTS)
+        completed = TransactionBody(chain_id=status.chain_id, expiry_height=status.height + LIFETIME)
+        # On a busy chain, heights pass much faster than slots.
+        completed.expiry_slot = status.slot + LIFETIME if status.slot else 0
         completed.MergeFrom(body)
         return completed
 

@@ -14,7 +14,7 @@ import { Graph } from "./gen/vivim/v1/graph_pb.js";
 import { Mining } from "./gen/vivim/v1/mining_pb.js";
 import { FollowSchema, RegisterIdentitySchema, type TransactionBody, TransactionBodySchema } from "./gen/vivim/v1/transaction_pb.js";
 
-const EXPIRY_HEIGHTS = 1_000n;
+const LIFETIME = 1_000n;
 
 export async function follow(client: Client, count: number, folder: string, pauseMs: number): Promise<void> {
   const follower = await register(client);
@@ -70,8 +70,10 @@ async function register(client: Client) {
 
 /** Signs once, and returns when the node has made the transaction durable. */
 async function submit(client: Client, key: Key, sender: string, nonce: bigint, action: TransactionBody["action"]): Promise<Signed> {
-  const { chainId, height } = await client.call(Chain.method.getStatus, {});
-  const body = create(TransactionBodySchema, { chainId, sender, nonce, expiryHeight: height + EXPIRY_HEIGHTS, action });
+  const { chainId, height, slot } = await client.call(Chain.method.getStatus, {});
+  // On a busy chain, heights pass much faster than slots.
+  const expiry = { expiryHeight: height + LIFETIME, expirySlot: slot ? slot + LIFETIME : 0n };
+  const body = create(TransactionBodySchema, { chainId, sender, nonce, ...expiry, action });
   const signed = await signTransaction(key, chainId, toBinary(TransactionBodySchema, body));
   await client.call(Chain.method.submit, { transaction: signed.transaction });
   return signed;

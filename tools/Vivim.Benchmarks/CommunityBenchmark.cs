@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Vivim.Cli.Load;
+using Vivim.Devices.Circles;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Content;
@@ -24,16 +25,14 @@ internal sealed record CommunityLevel(
 /// How many people one node carries. It holds the real graph and 200,000 posts, and more and more people open the app.
 /// Their calls leave on a schedule, whatever the answers do, and each counts from the moment at which it was due.
 /// </summary>
-internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Author> authors) : IDisposable
+internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Author> authors, string stores) : IDisposable
 {
     private const int Posts = 200_000;
 
-    private static readonly int[] Levels = [500, 1_000, 1_500, 2_000, 3_000, 4_000, 5_000, 7_000];
+    private static readonly int[] Levels = [250, 500, 1_000, 1_500];
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan SeedLimit = TimeSpan.FromMinutes(20);
-    private static readonly string[] Settings =
-        ["vivim.limits.max-connections = 16384", "vivim.limits.max-calls = 32768", "vivim.limits.max-bytes-in-flight = 1073741824"];
 
     private readonly CancellationTokenSource closing = new();
     private readonly List<CommunityMember> members = [];
@@ -50,11 +49,12 @@ internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Autho
         var people = new GraphPeople(graph);
         if (!Directory.Exists(Path.Combine(folder, "data"))) await Seed(folder, graph, people);
 
-        await using var node = await BenchmarkNode.Start(folder, Settings);
+        await using var node = await BenchmarkNode.Start(folder, []);
         var keys = Enumerable.Range(0, people.Count).Select(people.KeyOf).ToList();
         var chainId = (await node.Client.GetStatusAsync()).ChainId;
         var home = (await node.Client.Messaging(keys[0]).GetMailboxAsync()).Home;
-        using var benchmark = new CommunityBenchmark(node, [.. keys.Select((key, i) => new Author(key, people.DidOf(i), chainId, home))]);
+        List<Author> authors = [.. keys.Select((key, i) => new Author(key, people.DidOf(i), chainId, home))];
+        using var benchmark = new CommunityBenchmark(node, authors, Path.Combine(folder, "stores"));
         List<CommunityLevel> levels = [];
         foreach (var count in only is { } one ? [one] : Levels)
         {
@@ -106,15 +106,20 @@ internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Autho
         };
     }
 
-    /// <summary>Beyond the graph's people, the first ones open a second app.</summary>
+    /// <summary>People write in pairs, so their number must be even.</summary>
     private async Task Join(int count)
     {
-        var joining = Enumerable.Range(members.Count, count - members.Count)
-            .Select(number => new CommunityMember(node.Grpc, number, authors[number % authors.Count]))
-            .ToList();
+        var genesis = await node.Client.GetGenesisAsync();
+        var joining = Enumerable.Range(members.Count, count - members.Count).Select(CreateMember).ToList();
         members.AddRange(joining);
-        var height = (await node.Client.GetStatusAsync()).Height;
         var options = new ParallelOptions { MaxDegreeOfParallelism = 8 };
+        await Parallel.ForEachAsync(joining, options, async (member, _) => await member.Mailbox.Install());
+        var height = (await node.Client.GetStatusAsync()).Height;
         await Parallel.ForEachAsync(joining, options, async (member, _) => await member.Open(height, closing.Token));
+
+        CommunityMember CreateMember(int number) => new(node.Grpc, number, authors[number], client => new DeviceMailbox(
+            new DeviceOptions(client, authors[number].Key, authors[number].Person, genesis),
+            Path.Combine(stores, $"{number}", "store.db"),
+            partner: authors[number ^ 1].Person));
     }
 }

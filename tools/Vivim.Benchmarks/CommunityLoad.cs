@@ -37,7 +37,7 @@ internal sealed class CommunityLoad
             calls.Add((random.NextDouble() * perPerson) switch
             {
                 < 1 / ReadSeconds => Time(Read(member, random.Next(5) == 0 ? FeedKind.Public : FeedKind.Home), due, times.Reads),
-                < (1 / ReadSeconds) + (1 / MessageSeconds) => Time(member.SendMessage(), due, times.Messages),
+                < (1 / ReadSeconds) + (1 / MessageSeconds) => Time(member.Mailbox.Send(), due, times.Messages),
                 < perPerson - (1 / PostSeconds) => Time(React(member), due, times.Reactions),
                 _ => Time(member.Post($"w{random.Next()} of a person who is here now"), due, times.Posts),
             });

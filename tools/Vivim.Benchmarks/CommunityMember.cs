@@ -8,7 +8,7 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Benchmarks;
 
-/// <summary>A person with an open app: an address, a connection, the streams of events and of the mailbox, and a circle.</summary>
+/// <summary>A person with an open app: an address, a connection, and the streams of events and of the mailbox.</summary>
 internal sealed class CommunityMember : IDisposable
 {
     private const uint PageSize = 20;
@@ -16,33 +16,30 @@ internal sealed class CommunityMember : IDisposable
     private readonly Author author;
     private readonly VivimClient client;
     private readonly FeedClient feeds;
-    private readonly IMessagingClient messaging;
     private readonly Person person;
-    private readonly CircleWriter circle;
     private readonly List<Task> streams = [];
-    private Task lastMessage = Task.CompletedTask;
-    private ulong readUpTo;
 
     /// <param name="number">Gives it its address.</param>
-    public CommunityMember(Uri node, int number, Author author)
+    public CommunityMember(Uri node, int number, Author author, Func<VivimClient, IMemberMailbox> createMailbox)
     {
         this.author = author;
         client = VivimClient.Connect(node, source: new IPAddress([127, 1, (byte)(number / 250), (byte)(1 + (number % 250))]));
         feeds = client.Feeds(author.Key);
-        messaging = client.Messaging(author.Key);
         person = client.As(author.Key);
-        circle = new CircleWriter(author);
+        Mailbox = createMailbox(client);
     }
+
+    public IMemberMailbox Mailbox { get; }
 
     public int EndedStreams => streams.Count(stream => stream.IsCompleted);
 
-    /// <summary>Creates the circle, and opens the streams until the token is cancelled.</summary>
+    /// <summary>Begins the conversation, and opens the streams until the token is cancelled.</summary>
     public async Task Open(ulong height, CancellationToken closing)
     {
-        await messaging.AppendEntryAsync(new() { Entry = circle.SignCreation(), Home = author.Home }, closing);
+        await Mailbox.BeginConversation();
         var events = client.EventsAsync(new EventCursor(height + 1, 0), subjects: [author.Person], watch: true, cancellationToken: closing);
         streams.Add(events.CountAsync(closing).AsTask());
-        streams.Add(messaging.WatchMailboxAsync(closing).CountAsync(closing).AsTask());
+        streams.Add(Mailbox.Watch(closing));
     }
 
     /// <summary>Reads the first page of a feed.</summary>
@@ -51,7 +48,7 @@ internal sealed class CommunityMember : IDisposable
     /// <summary>Reacts, and waits for the receipt.</summary>
     public Task React(Hash256 post, string emoji) => person.ReactAsync(post, emoji);
 
-    /// <summary>Uploads a text, posts it, and waits for the receipt.</summary>
+    /// <summary>Posts, and waits for the receipt.</summary>
     public Task Post(string text) => person.PostAsync(new Draft(text));
 
     /// <summary>Uploads and pins a file of random bytes.</summary>
@@ -63,19 +60,9 @@ internal sealed class CommunityMember : IDisposable
 
     public Task Unpin(Cid file) => client.Content(author.Key).UnpinAsync(file);
 
-    /// <summary>Appends a message after the previous one, and reads it back as a device does. Calls must not overlap.</summary>
-    public Task SendMessage()
+    public void Dispose()
     {
-        lastMessage = SendAfter(lastMessage);
-        return lastMessage;
-    }
-
-    public void Dispose() => client.Dispose();
-
-    private async Task SendAfter(Task previous)
-    {
-        await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        await messaging.AppendEntryAsync(new() { Entry = circle.SignMessage(), Home = author.Home });
-        readUpTo = (await messaging.ReadEntriesAsync(new() { Circle = circle.Id, After = readUpTo })).Next;
+        Mailbox.Dispose();
+        client.Dispose();
     }
 }

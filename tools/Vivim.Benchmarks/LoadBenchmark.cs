@@ -18,7 +18,7 @@ internal sealed record LoadLevel(double Load, double CommittedPerSecond, Latency
 /// <summary>Measures latency against load, up to twice the capacity. The load leaves on a schedule, in one stream for each node.</summary>
 internal sealed class LoadBenchmark(IReadOnlyList<VivimClient> nodes, Crowd crowd, Crowd quiet, CommitWatch watch)
 {
-    private const ulong ExpiryHeight = 5_000;
+    private const ulong LifetimeHeights = 5_000;
 
     private static readonly double[] Loads = [0.25, 0.5, 0.75, 1, 2];
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(15);
@@ -84,9 +84,10 @@ internal sealed class LoadBenchmark(IReadOnlyList<VivimClient> nodes, Crowd crow
     {
         using var client = VivimClient.Connect(nodes[0].Node, source: new IPAddress([127, 1, 0, 1]));
         var latencies = new Latencies();
+        var expiry = (await client.GetStatusAsync()).Height + LifetimeHeights;
         await Task.WhenAll(Enumerable.Range(0, quiet.Count).Select(async person =>
         {
-            var follow = quiet.Next(person, ExpiryHeight);
+            var follow = quiet.Next(person, expiry);
             await Task.Delay(TimeSpan.FromSeconds(person));
             var sent = Stopwatch.GetTimestamp();
             await client.SubmitAsync(follow);

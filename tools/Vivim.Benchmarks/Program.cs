@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Vivim.Benchmarks;
 using Vivim.Benchmarks.Ageing;
+using Vivim.Benchmarks.Comparison;
 using Vivim.Benchmarks.Moderation;
 using Vivim.Protocol.Errors;
 
@@ -54,6 +55,7 @@ object? report = args switch
     ["agents"] => new { idle = await IdleAgentsBenchmark.Run(), logging = await DecisionLogBenchmark.Run() },
     ["ai", var portkey] => await AiBenchmark.Run(portkey),
     ["messages", "stored"] => await MessagesBenchmark.RunStored(),
+    ["messages", "direct"] => await DirectMessageBenchmark.Run(),
     ["messages", "receipts"] => await MessagesBenchmark.RunReceipts(),
     ["messages"] => new { node = await MessagesBenchmark.Run(), commits = await MlsCommitBenchmark.Run() },
     ["chat"] => await ChatBenchmark.Run(part: null),
@@ -99,6 +101,9 @@ object? report = args switch
     ["cluster", var rate] when int.TryParse(rate, out var paced) && paced > 0 => await ClusterBenchmark.Run(paced, CancellationToken.None),
     ["load"] => await LoadBenchmark.RunNode(),
     ["load", "cluster"] => await LoadBenchmark.RunCluster(),
+    ["scale"] => await ScaleBenchmark.Run(),
+    ["load", "calls"] => await ComparisonBenchmark.Flood(),
+    ["compare", .. { Length: <= 1 } packages] => await ComparisonBenchmark.Run(packages.FirstOrDefault()),
     ["pages"] => await PagesBenchmark.Run(),
     ["community", var graph, .. { Length: <= 1 } keep] => await CommunityBenchmark.Run(graph, keep.FirstOrDefault(), only: null),
     ["community", var graph, var keep, var people] when int.TryParse(people, out var count) && count > 0 =>
@@ -110,9 +115,9 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project tools/Vivim.Benchmarks -- [record FILE] "
-        + "chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster]|pages|"
-        + "checksums|gossip|mcp|messages [stored|receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
+        + "compare [BLUESKY-FOLDER]|scale|chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
+        + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster|calls]|pages|"
+        + "checksums|gossip|mcp|messages [direct|stored|receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "moderation TEXTS-FOLDER [HARMLESS-FILE...]|train TEXTS-FOLDER OUTPUT-FILE [MODEL-FOLDER]|"
         + "ageing MINUTES CSV-FILE [leaks]|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|large-node KEYS [FOLDER-TO-KEEP]|"

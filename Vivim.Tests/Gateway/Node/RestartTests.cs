@@ -12,9 +12,6 @@ public sealed class RestartTests
 {
     private const string Quick = "genesis.block-interval = 250ms";
 
-    /// <summary>After the first block, which comes at once, there is none for as long as any test runs.</summary>
-    private const string Stalled = "consensus.stall-limit = 3600s\n genesis { block-interval = 600s, empty-block-interval = 600s }";
-
     public static TheoryData<bool> BothWays => [true, false];
 
     [Theory]
@@ -54,7 +51,7 @@ public sealed class RestartTests
     public async Task What_waits_is_pending_however_often_it_is_sent_also_after_a_kill()
     {
         using var files = new NodeFiles();
-        await using var first = await NodeProcess.StartAsync(files, Stalled);
+        await using var first = await NodeProcess.StartAsync(files, NodeProcess.Stalled);
         await Eventually.Async(async () => (await first.Client.GetStatusAsync()).Height == 1);
         var alice = Person.Generate((await first.Client.GetStatusAsync()).ChainId);
         var envelope = alice.Sign(alice.Registration());
@@ -62,7 +59,7 @@ public sealed class RestartTests
         var answer = await first.Client.SubmitAsync(envelope);
         Assert.Equal(answer, await first.Client.SubmitAsync(envelope));
         await first.KillAsync();
-        await using var second = await NodeProcess.StartAsync(files, Stalled);
+        await using var second = await NodeProcess.StartAsync(files, NodeProcess.Stalled);
 
         Assert.Equal(V1.TransactionState.Pending, answer.State);
         Assert.Equal(V1.TransactionState.Pending, (await second.Client.GetTransactionAsync(Hash256.FromHex(answer.TransactionId))).State);

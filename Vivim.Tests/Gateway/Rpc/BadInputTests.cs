@@ -210,7 +210,8 @@ public sealed partial class BadInputTests(SmallNodes nodes) : IClassFixture<Smal
             var refusal = await SeenRefusal.OfAsync(() => call.ResponseAsync);
             reasons.Add(refusal.Reason);
             Assert.Equal(StatusCode.ResourceExhausted, refusal.Code);
-            Assert.EndsWith($"send again from height {refusal.Metadata.RetryHeight}", refusal.Message, StringComparison.Ordinal);
+            Assert.Matches(@"send again in \d+ slots$", refusal.Message);
+            Assert.True(refusal.Metadata.RetryHeight > 0);
         }
 
         Assert.Contains("REGISTRATIONS_EXCEEDED", reasons);

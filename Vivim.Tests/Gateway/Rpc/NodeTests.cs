@@ -71,7 +71,7 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
         Assert.Equal((answer.Nonce, answer.Followers, answer.Following), (account.Nonce, account.Followers, account.Following));
         Assert.Equal((1UL, 0U, 1U), (answer.Nonce, answer.Followers, answer.Following));
         Assert.Equal(world.Genesis.Parameters.QuotaActions - 1, answer.QuotaLeft);
-        Assert.Equal(100UL, answer.QuotaRenewalHeight);
+        Assert.InRange(answer.QuotaRenewalHeight, 100UL, answer.Height + 100);
     }
 
     [Fact]

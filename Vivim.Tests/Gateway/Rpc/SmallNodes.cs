@@ -36,8 +36,7 @@ public sealed class SmallNodes : IAsyncLifetime
             + $"{{ block-interval = 250ms, empty-block-interval = 250ms, quota-actions = {Quota}, max-registrations = {Registrations} }}");
         Stalled = await NodeProcess.StartAsync(
             stalledFiles,
-            $"pool.max-transactions = {Places}\n consensus.stall-limit = 3600s\n genesis "
-            + $"{{ block-interval = 600s, empty-block-interval = 600s, quota-actions = {Quota} }}");
+            $"{NodeProcess.Stalled}\n pool.max-transactions = {Places}\n genesis.quota-actions = {Quota}");
         FastChain = (await Fast.Client.GetStatusAsync()).ChainId;
         StalledChain = (await Stalled.Client.GetStatusAsync()).ChainId;
         Alice = await Fast.RegisterPersonAsync();

@@ -26,7 +26,7 @@ public sealed class StandingNode : IAsyncLifetime
             folder.PathOf("data"),
             [new Wing(new StuckPart(), _ => { })],
             ("genesis.block-interval", "600s"), ("genesis.empty-block-interval", "600s"), ("consensus.stall-limit", "3600s"),
-            ("limits.max-streams-per-connection", $"{Streams}"));
+            ("testing.missing-rules-versions", "1"), ("limits.max-streams-per-connection", $"{Streams}"));
         await Eventually.Async(() => Task.FromResult(Gateway.Node.Offers.Require<Vivim.Chain.Queries.IChain>().State.Height == 1));
     }
 

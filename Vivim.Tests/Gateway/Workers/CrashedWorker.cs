@@ -41,6 +41,9 @@ internal sealed record CrashedWorker(CommunityNode Node, string Id, ulong Incarn
     public Task<WorkerReport> AwaitRestart() => Eventually.ValueAsync(
         Read, report => report.State == WorkerState.Running && report.Incarnation > Incarnation, report => $"{report}");
 
+    /// <summary>The crash is recorded before the worker's loops have ended.</summary>
+    public Task AwaitFailed() => Eventually.ValueAsync(Read, report => report.State == WorkerState.Failed, report => $"{report}");
+
     /// <summary>Asserts that a job gets done, but not before the worker is back.</summary>
     public async Task AssertDoneOnlyAfterRestart(Func<Task<bool>> isDone)
     {

@@ -115,6 +115,7 @@ public sealed class WorkerCrashTests(WorkerCrashTests.Network network) : IClassF
 
     private static async Task LearnsContact(CrashedWorker worker, Network network)
     {
+        await worker.AwaitFailed();
         await network.Connect(worker.Node);
         await worker.AssertDoneOnlyAfterRestart(() => GetOverlay(worker).Directory.Contacts.Count > 0);
     }

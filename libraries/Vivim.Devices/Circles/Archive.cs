@@ -48,7 +48,7 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
     /// <summary>Whether a batch of events waits, or a receipt, which may only follow its message into the archive.</summary>
     public bool IsDue() => session.Store.Read(sql =>
         EventTable.ListUnarchived(sql, skipped: [], refillThrough: 0, BatchEvents).Count == BatchEvents
-        || DeliveryTable.ListOwed(sql).Any());
+        || DeliveryTable.ListOwed(sql).Count > 0);
 
     /// <summary>Lets new devices in, and uploads the events and the receipts that the archive lacks.</summary>
     public async Task UpdateAsync(CancellationToken cancellation)

@@ -74,7 +74,7 @@ internal sealed class Population(BenchmarkNode node, string chainId, string home
 
     private async Task<Visit> Open(Author author, int number)
     {
-        var member = new CommunityMember(node.Grpc, number, author);
+        var member = new CommunityMember(node.Grpc, number, author, client => new BareMailbox(client, author));
         var closing = new CancellationTokenSource();
         await member.Open((await node.Client.GetStatusAsync()).Height, closing.Token);
         return new Visit(author, member, await member.Upload(FileBytes), closing);

@@ -1,7 +1,13 @@
 // What this browser's key may do for its account, according to proofs.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { didKey } from "@vivim/client/internal/protocol/did.ts";
-import { type DeviceRecord, hasEnded, parseDevices, parseSigningKey, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import {
+  type DeviceRecord,
+  hasEnded,
+  parseDevices,
+  parseSigningKey,
+  stateKey,
+} from "@vivim/client/internal/protocol/records.ts";
 import { DevicePermission } from "@vivim/client/protos/transaction_pb.js";
 import { requireSession } from "../device/device.ts";
 import { prove } from "../node/facts.ts";

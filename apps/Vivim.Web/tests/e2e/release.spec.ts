@@ -182,6 +182,13 @@ test(`the samples of ${BASELINE} run on its libraries at this node @soak`, async
   await node.start();
   const { Account } = await installation.load();
   const ann = await Account.open({ node: node.url, folder: installation.nameFolder(), onWarning() {} });
+  // These libraries count an expiry in heights, so the chain makes blocks as fast as it may.
+  const busy = await Account.open({ node: node.url, folder: installation.nameFolder(), onWarning() {} });
+  const done = new AbortController();
+  const load = (async () => {
+    while (!done.signal.aborted) await busy.post("busy");
+  })();
+  load.catch(() => undefined);
   try {
     await test.step("hello.cs registers, follows and proves", async () => {
       expect(await installation.runHello(node)).toMatch(/FOLLOWED.*\n.*ann follows bob/i);
@@ -201,6 +208,8 @@ test(`the samples of ${BASELINE} run on its libraries at this node @soak`, async
       }
     });
 
+    done.abort();
+    await load;
     await test.step("feed.ts verifies a post", async () => {
       await ann.post("Tea at four");
       await using site = await installation.serve(await findFreePort());
@@ -209,6 +218,7 @@ test(`the samples of ${BASELINE} run on its libraries at this node @soak`, async
       await expect(page.getByText(`${ann.did}: Tea at four (verified)`)).toBeVisible();
     });
   } finally {
-    await ann.close();
+    done.abort();
+    await Promise.all([ann.close(), busy.close()]);
   }
 });

@@ -12,7 +12,6 @@ import type { ContentClient, UploadProgress } from "../node/upload.ts";
 import type { Key } from "../protocol/signing.ts";
 import { type DeviceStorage, DURABLE } from "../storage/storage.ts";
 import type { Action } from "../transactions/entry.ts";
-import { RememberedKeys } from "./circles/remembered-keys.ts";
 import { type Change, type Database, openMessages, STORES } from "./database.ts";
 
 /** An entry of a circle's log that a device has skipped. `problem` never quotes a message. */
@@ -69,7 +68,6 @@ export class MessageDevice {
   readonly social: Client<typeof Social>;
   /** Names this instance. Each commits before its first message, so a restored store never repeats a key. */
   readonly opening: string = crypto.randomUUID();
-  readonly remembered: RememberedKeys = new RememberedKeys();
   /** Whether this instance has tried to name the mailbox's operator. */
   hasClaimed = false;
   /** When this instance has last published the key package. Each tab has its own, so none makes another publish. */

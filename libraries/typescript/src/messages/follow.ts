@@ -4,6 +4,7 @@ import { isClockSkew, isRetryable } from "../node/errors.ts";
 import { backOff } from "../node/retry.ts";
 import { readUntilIdle } from "../node/streams.ts";
 import type { Claim } from "./circles/mailbox.ts";
+import { getRemembered } from "./circles/remembered-keys.ts";
 import { coalesce } from "./coalesce.ts";
 import type { MessageDevice } from "./device.ts";
 import { sync } from "./operations.ts";
@@ -39,7 +40,7 @@ export async function followMailbox(device: MessageDevice, options: FollowOption
       if (isRetryable(error) || isClockSkew(error)) onRetry?.(error);
       else await onRefusal(error);
     }
-    device.remembered.clear();
+    getRemembered(device).clear();
     // A node that was away may have been restored, and lack the key package.
     device.shownUseMs = 0;
     await backOff(attempt, signal);

@@ -15,6 +15,7 @@ import {
   trySendAtOnce,
   tryWithdraw,
 } from "./circles/outbox.ts";
+import { getRemembered } from "./circles/remembered-keys.ts";
 import { Stage } from "./database.ts";
 import type { MessageDevice } from "./device.ts";
 import { decodeEvent, listOutbox } from "./events/table.ts";
@@ -169,7 +170,7 @@ async function tryUpload(device: MessageDevice, earlier: ReceivedEvent[], record
 async function flushFor(device: MessageDevice, record: ReceivedEvent): Promise<Sent> {
   const { id, conversation } = record;
   const { action } = decodeEvent(record);
-  const isKnown = device.remembered.find(conversation) !== undefined;
+  const isKnown = getRemembered(device).find(conversation) !== undefined;
   if (isKnown && (await takeTurn(device, (session) => trySendAtOnce(session, record))))
     return { id, isDelivered: true, isDelayed: false };
 

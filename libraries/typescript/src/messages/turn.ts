@@ -1,5 +1,6 @@
 // Operations on a device's messages take turns, also across tabs.
 import { type Claim, connect } from "./circles/mailbox.ts";
+import { getRemembered } from "./circles/remembered-keys.ts";
 import { Session } from "./circles/session.ts";
 import type { MessageDevice } from "./device.ts";
 import { LOCK } from "./store.ts";
@@ -21,7 +22,7 @@ export function takeTurn<T>(device: MessageDevice, operation: (session: Session)
       await session.staging.commit();
       return result;
     } catch (error) {
-      device.remembered.clear();
+      getRemembered(device).clear();
       throw error;
     } finally {
       session.showChanges();

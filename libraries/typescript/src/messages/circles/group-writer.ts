@@ -17,7 +17,7 @@ import { listReturning } from "../healing/roster-merge.ts";
 import { type Addressee, convertKey, loadAddressees, loadMembers } from "../keys/directory.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { append, type Draft, tryAppend } from "./log-writer.ts";
-import type { SendingView } from "./remembered-keys.ts";
+import { getRemembered, type SendingView } from "./remembered-keys.ts";
 import { getPeer, listJoined, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
 
@@ -83,7 +83,7 @@ async function prepare(session: Session, circle: LocalCircle): Promise<PreparedE
   if (session.isAtHome && circle.home === home && chain.get(session.self).keys.has(session.key)) {
     const keys = new Map(members.map(({ person }) => [person, chain.get(person)]));
     const view = { circle: circle.id, home, members, condition, keys, readMs: Date.now() };
-    session.device.remembered.add(circle.state.conversation, view);
+    getRemembered(session.device).add(circle.state.conversation, view);
   }
   const reconciled = await reconcileOrRestart(session, circle, members);
   // Members who have not yet followed a move or a merge must not have to wait for a resend.

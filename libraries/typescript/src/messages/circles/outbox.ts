@@ -29,6 +29,7 @@ import { tryWriteAtOnce, writeBatchToGroup, writeToGroup } from "./group-writer.
 import type { LocalCircle } from "./local-circle.ts";
 import { openCircle, requireSettled, settle } from "./log-writer.ts";
 import { listEntries } from "./pending-entries.ts";
+import { getRemembered } from "./remembered-keys.ts";
 import { SHUT_OUT, tryMerge } from "./roster-writer.ts";
 import { isInRoster } from "./roster.ts";
 import type { Session } from "./session.ts";
@@ -165,7 +166,7 @@ export async function flush(session: Session, conversation: string): Promise<voi
 /** In place of a connection and a flush, sends the only waiting event of a conversation in one call, if that suffices. */
 export async function trySendAtOnce(session: Session, record: ReceivedEvent): Promise<boolean> {
   const { device, database } = session;
-  const view = device.remembered.find(record.conversation);
+  const view = getRemembered(device).find(record.conversation);
   if (!view || decodeEvent(record).action.case === "delete" || listFiles(record).length > 0) return false;
   const waiting = (await listOutbox(database)).filter(({ conversation }) => conversation === record.conversation);
   const [only] = waiting;

@@ -1,5 +1,6 @@
 // Lets the next message to a conversation leave in one call: docs/spec/messages.md#sending-in-one-call. Nothing here is
 // trusted to be current: the node refuses the entry if it is not.
+import type { MessageDevice } from "../device.ts";
 import type { PersonKeys } from "../keys/chain-keys.ts";
 import type { MemberKeys } from "../keys/directory.ts";
 
@@ -36,4 +37,13 @@ export class RememberedKeys {
   clear(): void {
     this.#views.clear();
   }
+}
+
+const byDevice = new WeakMap<MessageDevice, RememberedKeys>();
+
+/** Returns what an instance of a device remembers. */
+export function getRemembered(device: MessageDevice): RememberedKeys {
+  const remembered = byDevice.get(device) ?? new RememberedKeys();
+  byDevice.set(device, remembered);
+  return remembered;
 }

@@ -16,6 +16,9 @@ namespace Vivim.Cli.Commands.Syncing;
 /// </summary>
 internal sealed class AccountExport(CommandContext context, AccountFolder folder, MessageDevice device, Replica replica)
 {
+    /// <summary>Most files are texts, whose time goes into round trips and syncs.</summary>
+    private const int FilesAtOnce = 8;
+
     private readonly ContentClient content = context.Client.Content(device.Options.Key);
     private readonly List<ExportedFile> files = [];
     private readonly List<MissingFile> missing = [];
@@ -94,16 +97,13 @@ internal sealed class AccountExport(CommandContext context, AccountFolder folder
         foreach (var cid in attachments) wanted.TryAdd(Cid.Parse(cid), ClaimTable.ReceivedReason);
         await ProgressBars.RunAsync(context.Terminal, async report =>
         {
-            foreach (var (cid, reason) in wanted)
+            foreach (var batch in wanted.Chunk(FilesAtOnce))
             {
-                try
+                var problems = await Task.WhenAll(batch.Select(file => Task.Run(() => TryStoreAsync(file.Key), cancellationToken)));
+                foreach (var ((cid, reason), problem) in batch.Zip(problems))
                 {
-                    await StoreAsync(cid, published.Copies, cancellationToken);
-                    files.Add(new ExportedFile($"{cid}", reason, published.Files.ContainsKey(cid)));
-                }
-                catch (VivimException e) when (FileCollector.Explain(e) is { } problem)
-                {
-                    missing.Add(new MissingFile(cid, problem));
+                    if (problem is null) files.Add(new ExportedFile($"{cid}", reason, published.Files.ContainsKey(cid)));
+                    else missing.Add(problem);
                 }
 
                 report("files", files.Count + missing.Count, wanted.Count);
@@ -111,16 +111,31 @@ internal sealed class AccountExport(CommandContext context, AccountFolder folder
 
             return true;
         });
+
+        async Task<MissingFile?> TryStoreAsync(Cid cid)
+        {
+            try
+            {
+                await StoreAsync(cid, published, cancellationToken);
+                return null;
+            }
+            catch (VivimException e) when (FileCollector.Explain(e) is { } problem)
+            {
+                return new MissingFile(cid, problem);
+            }
+        }
     }
 
-    private async Task StoreAsync(Cid cid, PublishedFolder copies, CancellationToken cancellationToken)
+    private async Task StoreAsync(Cid cid, PublishedFiles published, CancellationToken cancellationToken)
     {
         var target = folder.FileOf(cid);
         if (AccountFolder.IsIntact(target.FullName, cid)) return;
 
         // An interrupted export may have left a part of it.
         File.Delete(target.FullName);
-        await using var copy = copies.TryOpen(cid);
+        await using var copy = published.Documents.TryGetValue(cid, out var document)
+            ? (Stream)new MemoryStream(document)
+            : published.Copies.TryOpen(cid);
         if (copy is not null)
         {
             folder.Write($"{AccountFolder.Files}/{cid}", copy.CopyTo);

@@ -2,6 +2,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -16,6 +17,7 @@ internal sealed record ProvenPost(Hash256 Id, PostRecord Record);
 internal sealed class PublishedFiles
 {
     private const int KeysPerProof = 100;
+    private const uint PostsPerPage = 50;
 
     private readonly Dictionary<Cid, string> uses = [];
 
@@ -35,6 +37,9 @@ internal sealed class PublishedFiles
 
     /// <summary>The texts and attachments of the latest revisions, each with the reason to pin it.</summary>
     public Dictionary<Cid, string> Files { get; } = [];
+
+    /// <summary>The documents that the feed's texts have given, each checked against its CID. They need no download.</summary>
+    public Dictionary<Cid, byte[]> Documents { get; } = [];
 
     /// <summary>
     /// Proves the posts that the node lists, and those that the caller or this machine knows, since the chain has no
@@ -58,7 +63,7 @@ internal sealed class PublishedFiles
         var isCurrent = true;
         if (onlyReads) isCurrent = await ChainStall.TryAwaitCertifiedAsync(context, cancellationToken);
         else await client.AwaitCertifiedAsync(cancellationToken);
-        foreach (var batch in listed.Union(expected).Union(published.Copies.ListPosts()).Chunk(KeysPerProof))
+        foreach (var batch in listed.Keys.Union(expected).Union(published.Copies.ListPosts()).Chunk(KeysPerProof))
         {
             var facts = await client.ProveFactsAsync(batch.Select(id => SocialKey.Post(id)), genesis, cancellationToken);
             foreach (var id in batch)
@@ -67,7 +72,7 @@ internal sealed class PublishedFiles
                 {
                     // The copy may be of another chain, and a listed post may be in the block that proofs lack.
                     if (expected.Contains(id)) published.Unknown.Add(id);
-                    if (!listed.Contains(id) || !isCurrent) continue;
+                    if (!listed.ContainsKey(id) || !isCurrent) continue;
                     throw new CommandFailedException(
                         "POST_UNKNOWN", $"the chain has no post {id} at height {facts.Height}: wait until this node catches up");
                 }
@@ -76,6 +81,7 @@ internal sealed class PublishedFiles
                 if (post.IsDeleted || post.Author != person) continue;
                 published.Posts.Add(new ProvenPost(id, post));
                 published.Add(post.Latest, PostFiles.PinReason, $"post {id}");
+                if (listed.TryGetValue(id, out var shown)) published.Rebuild(shown, post);
             }
         }
 
@@ -88,19 +94,35 @@ internal sealed class PublishedFiles
     /// <summary>Says for people what a file is, such as the text of which post.</summary>
     public string Describe(Cid file) => uses.GetValueOrDefault(file, "a pinned file, or that of a message");
 
-    private static async Task<HashSet<Hash256>> ListAsync(FeedClient feeds, Did person, CancellationToken cancellationToken)
+    private static async Task<Dictionary<Hash256, V1.FeedPost>> ListAsync(
+        FeedClient feeds, Did person, CancellationToken cancellationToken)
     {
-        HashSet<Hash256> ids = [];
+        Dictionary<Hash256, V1.FeedPost> posts = [];
         var pages = new PageTokens("posts");
         do
         {
-            var page = await feeds.ListAsync(
-                V1.FeedKind.Profile, $"{person}", pages.Token, cancellationToken: cancellationToken);
-            ids.UnionWith(page.Posts.Where(post => IdArgument.IsId(post.Id)).Select(post => Hash256.FromHex(post.Id)));
+            var page = await feeds.ListAsync(V1.FeedKind.Profile, $"{person}", pages.Token, PostsPerPage, cancellationToken);
+            foreach (var post in page.Posts.Where(post => IdArgument.IsId(post.Id))) posts[Hash256.FromHex(post.Id)] = post;
             pages.MoveTo(page.NextPageToken);
         }
         while (pages.HasMore);
-        return ids;
+        return posts;
+    }
+
+    private void Rebuild(V1.FeedPost shown, PostRecord post)
+    {
+        if (shown.Salt.Length != Hash256.Size) return;
+        List<Caption> captions = [.. shown.Attachments.Select(file => new Caption(file.MediaType, file.Alt))];
+        var document = new Document(post.Author, post.Latest.Nonce, new Hash256(shown.Salt.Span), shown.Text, shown.Language, captions);
+        try
+        {
+            var bytes = document.ToBytes();
+            if (Cid.Of(CidCodec.Raw, bytes) == post.Latest.Files.Document) Documents[post.Latest.Files.Document] = bytes;
+        }
+        catch (MalformedException)
+        {
+            // The node has shown what no document can hold, so the file is downloaded.
+        }
     }
 
     private void AddProfile(Revision profile)

@@ -1,11 +1,12 @@
 // Watches the conversations for a call that should ring in this tab.
 import { coalesce } from "@vivim/client/internal/messages/coalesce.ts";
 import type { Message } from "@vivim/client/internal/messages/events/view.ts";
-import { type Conversation, listCalls, listConversations } from "@vivim/client/internal/messages/history.ts";
+import { type Conversation, listCalls } from "@vivim/client/internal/messages/history.ts";
 import { CircleKind, CircleRole, type Roster } from "@vivim/client/protos/circle_pb.js";
 import { requireSession } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
+import { readConversations } from "../messages/conversations.ts";
 import { getMessageDevice } from "../messages/device.ts";
 import { type Invitation, RING_MS, Ringer } from "./ringing.ts";
 import { listSignals, readClock } from "./signals.ts";
@@ -38,7 +39,7 @@ export function silence(id: string): void {
 }
 
 async function read(): Promise<void> {
-  const lists = await Promise.all((await listConversations(getMessageDevice())).map(listInvitations));
+  const lists = await Promise.all((await readConversations()).map(listInvitations));
   invitations = lists.flat().sort((a, b) => a.timeMs - b.timeMs);
   ring();
 }

@@ -4,13 +4,13 @@ import {
   type Conversation,
   findMessage,
   listCalls,
-  listConversations,
   updateConversation,
 } from "@vivim/client/internal/messages/history.ts";
 import { deleteMessage, sendMessage } from "@vivim/client/internal/messages/operations.ts";
 import { CallSignalKind, MessageType } from "@vivim/client/protos/message_pb.js";
 import { requireSession } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
+import { readConversations } from "../messages/conversations.ts";
 import { getMessageDevice } from "../messages/device.ts";
 import { describeError } from "../node/errors.ts";
 import { toast } from "../ui/toast.tsx";
@@ -116,7 +116,7 @@ function finish({ text, isProblem }: Notice): void {
 }
 
 async function findConversation(id: string): Promise<Conversation | undefined> {
-  return (await listConversations(getMessageDevice())).find((conversation) => conversation.id === id);
+  return (await readConversations()).find((conversation) => conversation.id === id);
 }
 
 async function listOthers(call: Message): Promise<string[]> {

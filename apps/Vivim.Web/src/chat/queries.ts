@@ -6,7 +6,6 @@ import {
   type ChatSettings,
   type Conversation,
   findMessage,
-  listConversations,
   listReplies,
   readSettings,
 } from "@vivim/client/internal/messages/history.ts";
@@ -15,6 +14,7 @@ import { hasEnded, parseDevices, stateKey } from "@vivim/client/internal/protoco
 import { CircleRole } from "@vivim/client/protos/circle_pb.js";
 import type { ChatMessageOptions } from "@vivim/client/protos/messaging_pb.js";
 import { useState } from "react";
+import { readConversations } from "../messages/conversations.ts";
 import { getMessageDevice } from "../messages/device.ts";
 import { prove } from "../node/facts.ts";
 import { readStatus } from "../sync/replica.ts";
@@ -24,7 +24,7 @@ export type Agent = { person: string; name: string };
 
 /** The user's conversations, the latest first. */
 export function useConversations(): UseQueryResult<Conversation[]> {
-  return useQuery({ queryKey: ["messages", "conversations"], queryFn: () => listConversations(getMessageDevice()) });
+  return useQuery({ queryKey: ["messages", "conversations"], queryFn: readConversations });
 }
 
 /** The circles that the user has joined. Undefined while they load. */

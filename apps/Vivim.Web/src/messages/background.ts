@@ -2,13 +2,7 @@
 import { readRecord, VERSION } from "@vivim/client/internal/messages/database.ts";
 import { eraseExpired, findNextExpiry } from "@vivim/client/internal/messages/expiry.ts";
 import { followMailbox } from "@vivim/client/internal/messages/follow.ts";
-import {
-  type Conversation,
-  isCountedUnread,
-  listCalls,
-  listConversations,
-  listPosts,
-} from "@vivim/client/internal/messages/history.ts";
+import { type Conversation, isCountedUnread, listCalls, listPosts } from "@vivim/client/internal/messages/history.ts";
 import { dismissLosses } from "@vivim/client/internal/messages/loss-warnings.ts";
 import { listNotifications } from "@vivim/client/internal/messages/notifications.ts";
 import { syncPreferences } from "@vivim/client/internal/messages/preference-copy.ts";
@@ -20,6 +14,7 @@ import { publish, runAsLeader, subscribe } from "../device/tabs.ts";
 import { clock } from "../node/clock.ts";
 import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
+import { readConversations } from "./conversations.ts";
 import { getMessageDevice } from "./device.ts";
 import { claimFirstMailbox } from "./first-claim.ts";
 import { dropMutedPosts } from "./muted-posts.ts";
@@ -73,10 +68,7 @@ async function refresh(): Promise<void> {
   try {
     const warnings = await readRecord(await getMessageDevice().getDatabase(), "lossWarnings");
     losses.set(warnings?.length ? { warnings, dismiss: () => dismissLosses(getMessageDevice(), warnings) } : undefined);
-    const [conversations, posts] = await Promise.all([
-      listConversations(getMessageDevice()),
-      listPosts(getMessageDevice()),
-    ]);
+    const [conversations, posts] = await Promise.all([readConversations(), listPosts(getMessageDevice())]);
     unreadChats.set(conversations.filter(isCountedUnread).length);
     await refreshUnsent(conversations);
     carryMutes(conversations).catch(console.warn);

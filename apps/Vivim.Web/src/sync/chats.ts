@@ -3,11 +3,12 @@ import { MAX_DELETION_LEAD } from "@vivim/client/internal/messages/circles/paylo
 import { type ConversationState, STORES } from "@vivim/client/internal/messages/database.ts";
 import { isConversation } from "@vivim/client/internal/messages/events/conversation.ts";
 import { eraseHistory } from "@vivim/client/internal/messages/events/table.ts";
-import { listConversations, listMessages } from "@vivim/client/internal/messages/history.ts";
+import { listMessages } from "@vivim/client/internal/messages/history.ts";
 import { deleteHistory } from "@vivim/client/internal/messages/operations.ts";
 import { findNewest } from "@vivim/client/internal/messages/tables/lineage.ts";
 import { changeState, readState } from "@vivim/client/internal/messages/tables/marks.ts";
 import { publish } from "../device/tabs.ts";
+import { readConversations } from "../messages/conversations.ts";
 import { getMessageDevice } from "../messages/device.ts";
 import { clock } from "../node/clock.ts";
 import { type Entry, getValue, listValues } from "./register.ts";
@@ -58,11 +59,7 @@ export async function deleteChat(conversation: string): Promise<void> {
 
 /** Makes pending edits of the read marks that the other devices need. Returns whether there were any. */
 export async function saveReadMarks(): Promise<boolean> {
-  const [conversations, shared, status] = await Promise.all([
-    listConversations(getMessageDevice()),
-    readShared(),
-    readStatus(),
-  ]);
+  const [conversations, shared, status] = await Promise.all([readConversations(), readShared(), readStatus()]);
   const isComplete = status.syncedMs !== undefined && status.locked === 0;
   let hasSaved = false;
   for (const { id, readOrder, readThrough, isUnread, isRequest } of conversations) {

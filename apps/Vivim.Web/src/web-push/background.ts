@@ -2,10 +2,11 @@
 import { getShownName } from "@vivim/client/internal/messages/circles/roster.ts";
 import { coalesce } from "@vivim/client/internal/messages/coalesce.ts";
 import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
-import { type Conversation, listConversations } from "@vivim/client/internal/messages/history.ts";
+import type { Conversation } from "@vivim/client/internal/messages/history.ts";
 import { sync } from "@vivim/client/internal/messages/operations.ts";
 import { navigate } from "wouter/use-browser-location";
 import { subscribe } from "../device/tabs.ts";
+import { readConversations } from "../messages/conversations.ts";
 import { getMessageDevice } from "../messages/device.ts";
 import type { Alert } from "./alert.ts";
 import { refreshStatus } from "./control.ts";
@@ -39,7 +40,7 @@ export function watchPushes(): void {
 
 async function alignWithChats(): Promise<void> {
   if (pushStatus.get()?.state !== "on") return;
-  const conversations = await listConversations(getMessageDevice());
+  const conversations = await readConversations();
   const circles = conversations.filter(({ id }) => findCircle(id));
   await writeShared({
     names: Object.fromEntries(circles.map(({ id, roster }) => [id, getShownName(roster)])),

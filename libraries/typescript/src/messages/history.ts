@@ -214,15 +214,15 @@ export async function listConversations(device: MessageDevice): Promise<Conversa
     ({ roster, successor }) => isChat(roster?.terms?.kind) && !successor,
   );
   const preferences = (await readRecord(database, "preferences")) ?? [];
-  const conversations: Conversation[] = [];
   // Two people at different operators have two circles.
-  for (const circles of Map.groupBy(known, ({ conversation }) => conversation).values()) {
+  const described = [...Map.groupBy(known, ({ conversation }) => conversation).values()].flatMap((circles) => {
     const status = Math.max(...circles.map((circle) => circle.status));
-    if (!circles[0] || status === MailboxStatus.HIDDEN) continue;
-    const conversation = await describe(device, database, circles[0], status, preferences);
-    // The mailbox hides it too, from the next synchronisation on.
-    if (!conversation.isBlocked) conversations.push(conversation);
-  }
+    return circles[0] && status !== MailboxStatus.HIDDEN
+      ? [describe(device, database, circles[0], status, preferences)]
+      : [];
+  });
+  // All at once, since each takes many trips to the database. The mailbox hides a blocked one from the next synchronisation on.
+  const conversations = (await Promise.all(described)).filter(({ isBlocked }) => !isBlocked);
   // A first message to a person has no circle until it leaves.
   const begun = new Set(known.map(({ conversation }) => conversation));
   for (const id of new Set((await listUnsent(device)).map(({ conversation }) => conversation)).difference(begun)) {

@@ -2,6 +2,7 @@
 import { CircleKind, CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { type MailboxItem, MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
 import { Refusal } from "../../node/errors.ts";
+import { isDid } from "../../protocol/did.ts";
 import { equal } from "../../protocol/encoding.ts";
 import { readRecord } from "../database.ts";
 import type { MessageDevice } from "../device.ts";
@@ -168,6 +169,7 @@ function needsHealing(
 async function readAll(session: Session): Promise<Set<string>> {
   let items = await listMailbox(session.device);
   if (await healUnlisted(session, items)) items = await listMailbox(session.device);
+  await session.tolerate("The senders' keys cannot be read", () => loadSenders(session, items));
   const incomplete = new Set<string>();
   const long = await showNewest(session, items);
   // A short log need not wait for a long one.
@@ -202,6 +204,16 @@ async function readAll(session: Session): Promise<Set<string>> {
     await noteSynchronization(session);
   }
   return incomplete;
+}
+
+/** Reads the keys of all who have written directly at once, and not one person for each log. */
+async function loadSenders(session: Session, items: MailboxItem[]): Promise<void> {
+  const senders: string[] = [];
+  for (const { circle, kind, status, head, other } of items) {
+    if (kind !== CircleKind.DIRECT || status === MailboxStatus.HIDDEN || !isDid(other)) continue;
+    if (head > (await session.getCircle(circle)).state.cursor) senders.push(other);
+  }
+  if (senders.length > 1) await session.chain.loadMissing(senders);
 }
 
 /** Looks ahead in the archives and the chats that have grown, the latest first. Returns those that are long. */

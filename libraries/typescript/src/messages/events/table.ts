@@ -66,7 +66,12 @@ export async function addEvent(
     const gap = await findGap(transaction, { conversation: record.conversation, sender, sequence: record.sequence });
     if (gap) await removeEvent(transaction, gap.id);
   }
-  const known = await events.get(record.id);
+  // Each round of requests is a trip to the browser's database, and a device may add thousands of events.
+  const [known, isDeleted, lineage] = await Promise.all([
+    events.get(record.id),
+    isInDeletedHistory(transaction, record),
+    listLineage(transaction, record.conversation),
+  ]);
   const isSameEntry = known?.record.conversation === record.conversation && known.record.sequence === record.sequence;
   // Only the writer of a post knows its readers, and passes them on through the archive.
   if (isSameEntry && !known.record.readers && record.readers) {
@@ -75,10 +80,10 @@ export async function addEvent(
   }
   if (known && (known.stage >= stage || known.record.conversation !== record.conversation)) return;
   const hasText = action.case === "message" || action.case === "edit";
-  if (!known && hasText && stage !== Stage.outbox && (await isInDeletedHistory(transaction, record))) return;
+  if (!known && hasText && stage !== Stage.outbox && isDeleted) return;
   const row = createRow(clock, known?.stage === Stage.delivered ? known.record : record, stage);
   const target = row.target ?? record.id;
-  const author = { sender, lineage: await listLineage(transaction, record.conversation) };
+  const author = { sender, lineage };
   if (action.case === "signal" && !known) {
     if ((await listChangesBy(transaction, target, author)).filter(isSignal).length >= MAX_SIGNALS) return;
   }

@@ -1,0 +1,1 @@
+function e(e){let t,n=!1;function r(){return n=!1,e()}return()=>(n&&t||(t=(t??Promise.resolve()).then(r,r)),n=!0,t)}export{e as t};

@@ -1,1 +1,0 @@
-function e(e){let t=Promise.resolve(),n=!1;function r(){return n=!1,e()}return()=>(n||(t=t.then(r,r)),n=!0,t)}export{e as t};

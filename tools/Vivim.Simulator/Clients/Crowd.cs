@@ -54,7 +54,11 @@ internal sealed class Crowd
         if (person.Next < person.Script.Count)
         {
             var deed = person.Script[person.Next];
-            var transaction = deed.Instead is { } other && deed.Transaction.ExpiryHeight <= world.Oracle.Height ? other : deed.Transaction;
+
+            // The first form may have been committed without an answer, and has then used the nonce.
+            var hasExpired = deed.Transaction.ExpiryHeight <= world.Oracle.Height
+                && !world.Oracle.Acknowledgements.IsCommitted(deed.Transaction.Id);
+            var transaction = hasExpired ? deed.Instead ?? deed.Transaction : deed.Transaction;
             Send(transaction, () =>
             {
                 if (person.Next >= person.Script.Count || person.Script[person.Next] != deed) return;

@@ -95,8 +95,8 @@ internal sealed class ElectionModel
                 pending = change.Policy == policy ? null : change with { Height = Math.Max(change.Height, earliest) };
                 return true;
             case GovernanceAction.Slash(var key, var ppm) slash
-                when Validate(slash, block.Slots.GetSlot(proposal.Height), block) == ReceiptCode.Ok:
-                var losses = Stake.ListLosses(key, ppm, block.Slots.GetSlot(proposal.Height), block);
+                when Validate(slash, proposal.Slot, block) == ReceiptCode.Ok:
+                var losses = Stake.ListLosses(key, ppm, proposal.Slot, block);
                 Stake.Hold(new ModelEscrow(key, proposal.Id, block.TimeMs + proposal.GraceMs, losses));
                 Stake.Jail(key, block);
                 TryEject(key);

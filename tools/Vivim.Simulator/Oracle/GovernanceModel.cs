@@ -46,6 +46,9 @@ internal sealed class GovernanceModel
     /// <summary>The last height that was checked.</summary>
     public ulong Height { get; private set; }
 
+    /// <summary>The slot of the next block.</summary>
+    public ulong NextSlot => slots.GetSlot(Height + 1);
+
     public uint RulesVersion { get; private set; }
 
     public TokenAccounts Accounts { get; }
@@ -120,7 +123,7 @@ internal sealed class GovernanceModel
                 return Propose(sender, content, members);
             case VoteOnProposalAction vote:
                 if (Find(vote.ProposalId) is not { } proposal) return ReceiptCode.ProposalUnknown;
-                if (!proposal.TakesVotes(Height, nowMs)) return ReceiptCode.VotingOver;
+                if (!proposal.TakesVotes(Current.Slot, nowMs)) return ReceiptCode.VotingOver;
                 if (!proposal.IsElector(sender) || (vote.Validator ?? sender.Key) != sender.Key)
                 {
                     return ReceiptCode.NotAnElector;
@@ -164,14 +167,14 @@ internal sealed class GovernanceModel
         };
         if (code != ReceiptCode.Ok) return code;
         Accounts.Move($"{sender}", TokenAccounts.Deposits, content.Deposit);
-        proposals.Add(new ModelProposal((ulong)proposals.Count + 1, sender, content, members, parameters, Height, nowMs));
+        proposals.Add(new ModelProposal((ulong)proposals.Count + 1, sender, content, members, parameters, Current.Slot, nowMs));
         return ReceiptCode.Ok;
     }
 
     private ReceiptCode Advance(ModelProposal proposal)
     {
         if (!proposal.IsOpen) return ReceiptCode.ProposalEnded;
-        if (!proposal.IsDue(Height, nowMs)) return ReceiptCode.TooEarly;
+        if (!proposal.IsDue(Current.Slot, nowMs)) return ReceiptCode.TooEarly;
         if (proposal.Stage == Stage.Voting)
         {
             Move(proposal, proposal.Close(nowMs));

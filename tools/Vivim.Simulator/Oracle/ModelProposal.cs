@@ -16,7 +16,7 @@ internal sealed class ModelProposal(
     SubmitProposalAction content,
     IReadOnlyList<Member> electorate,
     IReadOnlyDictionary<string, ulong> parameters,
-    ulong height,
+    ulong slot,
     long timeMs)
 {
     private readonly Dictionary<PublicKey, VoteChoice> votes = [];
@@ -25,8 +25,8 @@ internal sealed class ModelProposal(
 
     public ulong Id => id;
 
-    /// <summary>The height at which it was proposed.</summary>
-    public ulong Height => height;
+    /// <summary>The slot in which it was proposed.</summary>
+    public ulong Slot => slot;
 
     public long GraceMs => (long)Math.Max(parameters["graceMs"], 30 * parameters["blockIntervalMs"]);
 
@@ -55,15 +55,15 @@ internal sealed class ModelProposal(
 
     public bool HasVoted(PublicKey key) => votes.ContainsKey(key);
 
-    public bool TakesVotes(ulong atHeight, long nowMs) =>
-        Stage == Stage.Voting && (nowMs < votingEndMs || atHeight < height + 3);
+    public bool TakesVotes(ulong atSlot, long nowMs) =>
+        Stage == Stage.Voting && (nowMs < votingEndMs || atSlot < slot + 3);
 
     public bool HasLapsed(long nowMs) => nowMs >= votingEndMs + TimelockMs + GraceMs;
 
-    public bool IsDue(ulong atHeight, long nowMs)
+    public bool IsDue(ulong atSlot, long nowMs)
     {
         if (Stage == Stage.Queued) return nowMs >= executableMs || HasLapsed(nowMs);
-        return atHeight >= height + 3 && nowMs >= (IsFast ? timeMs + (long)parameters["expeditedVotingMs"] : votingEndMs);
+        return atSlot >= slot + 3 && nowMs >= (IsFast ? timeMs + (long)parameters["expeditedVotingMs"] : votingEndMs);
     }
 
     public void Vote(PublicKey elector, VoteChoice choice, long nowMs)

@@ -60,8 +60,8 @@ internal sealed class GovernanceTraffic(GovernanceModel model, IReadOnlyList<Pub
     public V1.TransactionBody Draw(PublicKey sender, long nowMs)
     {
         var open = model.Proposals.Where(proposal => proposal.IsOpen).ToList();
-        var unvoted = open.Find(proposal => proposal.TakesVotes(model.Height + 1, nowMs) && !proposal.HasVoted(sender));
-        var due = open.FindAll(proposal => proposal.IsDue(model.Height + 1, nowMs) && !IsNeglected(proposal, nowMs));
+        var unvoted = open.Find(proposal => proposal.TakesVotes(model.NextSlot, nowMs) && !proposal.HasVoted(sender));
+        var due = open.FindAll(proposal => proposal.IsDue(model.NextSlot, nowMs) && !IsNeglected(proposal, nowMs));
         var body = random.Below(100) switch
         {
             < 80 when unvoted is not null => Vote(unvoted.Id),

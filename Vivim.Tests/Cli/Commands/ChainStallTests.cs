@@ -8,12 +8,15 @@ namespace Vivim.Tests.Cli.Commands;
 [SoakTest(SoakPart.Crashes)]
 public sealed class ChainStallTests
 {
+    /// <summary>Under rules-version 4, a block stays uncertified for a whole interval, so a kill finds it so.</summary>
+    private const string Slow = "testing.missing-rules-versions = 1, genesis { block-interval = 5s, empty-block-interval = 5s }";
+
     [Fact]
     public async Task Reads_go_on_without_the_last_block_and_a_write_says_why_it_waits()
     {
         using var files = new NodeFiles();
         var vivim = new CommandLine(files.PathOf("keys"));
-        await using (var live = await NodeProcess.StartAsync(files, "genesis { block-interval = 5s, empty-block-interval = 5s }"))
+        await using (var live = await NodeProcess.StartAsync(files, Slow))
         {
             await vivim.RegisterAsync(live);
             await vivim.DoAsync(live, "profile", "set", "Alma");

@@ -30,8 +30,11 @@ internal sealed record SimulationResult(
 /// </summary>
 internal sealed class Simulation
 {
-    /// <summary>Milliseconds from the healing in which everything must be well again.</summary>
-    private const long CalmTime = 60_000;
+    /// <summary>
+    /// Milliseconds from the healing in which everything must be well again. Under stake, a voter sends 60 actions one after
+    /// another. Each takes two heights, and a liar can waste a round at every fourth, which alone comes to a minute.
+    /// </summary>
+    private const long CalmTime = 90_000;
 
     /// <summary>Heights that must follow the healing.</summary>
     private const ulong HeightsAfterHealing = 3;

@@ -20,6 +20,7 @@ public sealed class BenchmarkPageTests
             ["comparison"] = FormatComparison(),
             ["comparison-cpu"] = FormatCosts(),
             ["community"] = FormatCommunity(),
+            ["scale"] = FormatScale(GetResult("scale")),
             ["node"] = FormatNode(GetResult("chain")),
             ["cluster"] = FormatCluster(GetResult("cluster")),
             ["operators"] = FormatOperators(GetResult("operators")),
@@ -81,7 +82,7 @@ public sealed class BenchmarkPageTests
         ]);
 
     private string FormatCommunity() => Markdown.FormatTable(
-        ["people", "read, p50", "read, p99", "message, p99", "post until its block, p99", "failed calls", "peak memory"],
+        ["people", "read, p50", "read, p99", "message, p99", "post until its block, p99", "failed calls", "peak memory", "CPU"],
         from run in runs
         where run.Key.StartsWith("community-", StringComparison.Ordinal)
         from level in List(run.Value["result"]!["levels"])
@@ -95,6 +96,7 @@ public sealed class BenchmarkPageTests
             $"{Read(level, "posts.p99Ms", "ms")}",
             FormatFailures(level),
             $"{Read(level, "peakRssMb", "MB").AtMost(800)}",
+            $"{Read(level, "nodeCpuPercent", "% of a core")}",
         ]);
 
     private static string FormatFailures(JsonNode level)
@@ -103,6 +105,18 @@ public sealed class BenchmarkPageTests
         var failed = kinds.SelectMany(kind => kind["failures"]!.AsObject()).Sum(reason => (int)reason.Value!);
         return $"{failed:N0} of {kinds.Sum(kind => (int)kind["calls"]!):N0}";
     }
+
+    private static string FormatScale(JsonNode run) => Markdown.FormatTable(
+        ["nodes", "home pages a second", "the nodes' CPU for a page", "from a post until it is seen, p50"],
+        from level in List(run["levels"])
+        let alone = Read(List(run["levels"]).First(), "pages.perSecond").Value!.Value
+        select (string[])
+        [
+            $"{Read(level, "nodes")}",
+            $"{Read(level, "pages.perSecond").AtLeast((int)level["nodes"]! == 4 ? 3 * alone : 0)}",
+            $"{Read(level, "pages.cpuMs", "ms", 1)}",
+            $"{Read(level, "postUntilSeen.p50Ms", "ms").AtMost(200)}",
+        ]);
 
     private static string FormatNode(JsonNode run) => Markdown.FormatTable(ResultHeader,
     [

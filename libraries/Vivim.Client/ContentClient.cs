@@ -49,7 +49,7 @@ public sealed class ContentClient
     /// Without an answer the outcome is unknown, so the client resends the same bytes for up to 5 minutes.
     /// </summary>
     /// <exception cref="VivimException">The node has refused the transaction or the document.</exception>
-    public Task<V1.SubmitResponse> PublishAsync(
+    public async Task<V1.SubmitResponse> PublishAsync(
         Transaction transaction, ReadOnlyMemory<byte> document, CancellationToken cancellationToken = default)
     {
         var request = new V1.PublishRequest
@@ -57,7 +57,15 @@ public sealed class ContentClient
             Transaction = transaction.Envelope.ToMessage(),
             Document = ByteString.CopyFrom(document.Span),
         };
-        return calls.SubmitAsync(transaction.ChainId, options => content.PublishAsync(request, options), cancellationToken);
+        try
+        {
+            return await calls.SubmitAsync(transaction.ChainId, options => content.PublishAsync(request, options), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
+        {
+            throw new VivimException(e.Reason, "the node's operator must upgrade it to 0.3.0 or later before this library can post", e);
+        }
     }
 
     /// <summary>Uploads a file and pins it.</summary>

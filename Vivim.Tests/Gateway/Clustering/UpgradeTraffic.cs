@@ -83,9 +83,14 @@ internal sealed class UpgradeTraffic(VivimClient client) : IAsyncDisposable
         }
     }
 
+    /// <summary>As the libraries of 0.2.0 do, since its nodes lack Publish. Only this method uses the person's nonces.</summary>
     private async Task PostAsync()
     {
-        var receipt = await Author.PostAsync(new Draft($"post {written.Count}"), cancellationToken: stop.Token);
+        var document = new Draft($"post {written.Count}").ToDocument(Author.Did, nonce: (ulong)written.Count).ToBytes();
+        using var text = new MemoryStream(document);
+        var uploaded = await client.Content(key).PutAsync(text, cancellationToken: stop.Token);
+        var post = new TransactionBody { Post = new() { Files = new() { Document = $"{uploaded.File.Cid}" } } };
+        var receipt = await Author.ExecuteAsync(post, stop.Token);
         written.Enqueue(receipt.TransactionId);
         var read = await client.GetTransactionAsync(Hash256.FromHex(receipt.TransactionId), stop.Token);
         Assert.Equal(TransactionState.Committed, read.State);

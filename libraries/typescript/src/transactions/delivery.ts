@@ -64,6 +64,9 @@ async function submit(to: Destination, entry: Entry, signed: Signed, onProgress?
   } catch (error) {
     const reason = getReason(error);
     if (reason === "NONCE_STALE" || reason === "EXPIRED") return proveExpired(prover, signed);
+    if (reason === "METHOD_UNKNOWN") {
+      throw new Refusal(reason, "The node's operator must upgrade it to 0.3.0 or later before you can post.");
+    }
     // An identity registers only once, however often it signs.
     if (reason === "REGISTRATION_UNPAID" && decodeBody(entry).action.case === "registerIdentity") {
       return { state: "expired" };

@@ -1,1 +1,0 @@
-import{t}from"./fbksl8cr-coalesce.js";import{c as e}from"./n5bbswx8-history.js";import{n}from"./druozdkl-device.js";var r=t(()=>e(n()));export{r as t};

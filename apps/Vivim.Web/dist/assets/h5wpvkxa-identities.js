@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{Cn as e}from"./dafqsn8v-libraries.js";import{t}from"./bhwbnx67-identity_pb.js";import{ci as r}from"./h5l4crda-index.js";var i=n({identities:()=>a}),a=e(t,r);export{i as n,a as t};

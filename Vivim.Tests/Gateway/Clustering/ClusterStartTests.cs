@@ -190,7 +190,8 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         await Assert.ThrowsAsync<StartException>(() =>
             NodeRegistry.Register(database, Named("first", 3), genesis, CancellationToken.None));
         await first.DisposeAsync();
-        Assert.Empty(await second.OthersUp(CancellationToken.None));
+        // The server releases the lock after the connection has closed.
+        await Eventually.Async(async () => (await second.OthersUp(CancellationToken.None)).Count == 0);
     }
 
     [Fact]

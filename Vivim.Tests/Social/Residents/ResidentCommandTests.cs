@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
 using Vivim.Gateway.Callers;
+using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Social.Messaging;
@@ -49,9 +50,11 @@ public sealed class ResidentCommandTests : IAsyncLifetime
         await AssertRefused("removed you (spam)", "post again --key bob");
         Assert.Equal(1, (int)(await RunAsync("account export @export --key bob"))["files"]!);
         await RunAsync($"backup create {AsOperator}");
+        // The node also makes backups by itself.
+        var backup = BackupFolder.List(folder.PathOf("backups"))[0].Path;
 
         await AssertAdoptsAndCounts();
-        await AssertRestores($"{link}");
+        await AssertRestores($"{link}", backup);
     }
 
     /// <summary>Without its table, the node is as after an upgrade.</summary>
@@ -69,12 +72,11 @@ public sealed class ResidentCommandTests : IAsyncLifetime
         static bool IsOfTotal(string warning) => warning.Contains(".total-bytes", StringComparison.Ordinal);
     }
 
-    private async Task AssertRestores(string link)
+    private async Task AssertRestores(string link, string backup)
     {
         const string Export = "residents.export.db";
         await LoseTableAsync();
-        var saved = Directory.GetFiles(folder.PathOf("backups"), Export, SearchOption.AllDirectories);
-        File.Copy(Assert.Single(saved), folder.PathOf($"data/{Export}"));
+        File.Copy(Path.Combine(backup, Export), folder.PathOf($"data/{Export}"));
         await InitializeAsync();
 
         Assert.Equal("resident", $"{(await RunAsync("resident status --key ann"))["state"]}");

@@ -42,15 +42,18 @@ internal sealed record CrashedWorker(CommunityNode Node, string Id, ulong Incarn
         Read, report => report.State == WorkerState.Running && report.Incarnation > Incarnation, report => $"{report}");
 
     /// <summary>The crash is recorded before the worker's loops have ended.</summary>
-    public Task AwaitFailed() => Eventually.ValueAsync(Read, report => report.State == WorkerState.Failed, report => $"{report}");
+    public Task AwaitFailed() => Eventually.ValueAsync(
+        Read, report => report is { State: WorkerState.Failed, Health.Status: HealthStatus.Degraded }, report => $"{report}");
 
     /// <summary>Asserts that a job gets done, but not before the worker is back.</summary>
     public async Task AssertDoneOnlyAfterRestart(Func<Task<bool>> isDone)
     {
+        await AwaitFailed();
+
         // Each of these jobs takes under two seconds.
         await Task.Delay(TimeSpan.FromSeconds(3));
         Assert.False(await isDone(), $"the job was done while {Id} was down");
-        Assert.True(await Read() is { State: WorkerState.Failed, Health.Status: HealthStatus.Degraded });
+        Assert.Equal(WorkerState.Failed, (await Read()).State);
 
         // Fires the worker's own restart timer early. An operator's restart would take another path.
         var timer = Activator.CreateInstance(typeof(WorkerActor).GetNestedType("RetryDue", BindingFlags.NonPublic)!);

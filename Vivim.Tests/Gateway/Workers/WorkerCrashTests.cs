@@ -159,8 +159,12 @@ public sealed class WorkerCrashTests(WorkerCrashTests.Network network) : IClassF
     private static async Task UnpinsDeletedPost(CrashedWorker worker, Network network)
     {
         var author = await worker.Node.RegisterAsync();
-        var post = await CommunityNode.PostAsync(author, "soon gone");
-        Assert.Equal(1, await CountPins());
+
+        // A text that is deleted within seconds is also unpinned as a pending document, but a file only by this worker.
+        using var file = new MemoryStream("a file"u8.ToArray());
+        var draft = new Vivim.Client.Draft("soon gone") { Attachments = [await author.AttachAsync(file)] };
+        var post = Vivim.Protocol.Hash256.FromHex((await author.PostAsync(draft)).TransactionId);
+        Assert.Equal(2, await CountPins());
         await author.DeleteAsync(post);
         await worker.AssertDoneOnlyAfterRestart(async () => await CountPins() == 0);
 

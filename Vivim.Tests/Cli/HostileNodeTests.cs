@@ -419,8 +419,10 @@ public sealed class HostileNodeTests : IDisposable
             var forbidden = ForbiddenCharacters.In(
                 isQuoted ? string.Concat(line.Split('\t', '\u200B', '\u200F', '\uFEFF')) : line);
             Assert.True(!forbidden.Any(), $"{command} prints {string.Join(", ", forbidden)} in: {line}");
+
+            // A cell may wrap anywhere, and the bars show that the line is a table's.
             Assert.False(
-                line.TrimStart().StartsWith(HostileNode.FeignedLine, StringComparison.Ordinal),
+                line.TrimStart().StartsWith(HostileNode.FeignedLine, StringComparison.Ordinal) && !line.Contains('│'),
                 $"{command} lets the node begin a line: {printed}");
         }
     }

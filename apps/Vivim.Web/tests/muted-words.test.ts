@@ -1,24 +1,36 @@
+// Runs the muted words of docs/spec/vectors/documents.json, which the node's tests run too.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { createPhraseMatcher } from "../src/text/matcher.ts";
+import { canMute, createMuteMatcher } from "../src/text/muting.ts";
 
-const CASES: [phrase: string, text: string, isMatch: boolean][] = [
-  ["cat", "My CAT, again", true],
-  ["cat", "A catalogue of bobcats", false],
-  ["#viet", "Back from Việt Nam", true],
-  ["season finale", "The season\nfinale!", true],
-  ["season finale", "The finale of the season", false],
-  ["東京", "明日は東京へ行く", true],
-  ["か", "がっこう", false],
-  ["서울", "서울에서", true],
-  ["👍", "Fine👍🏽", true],
-  ["🇩🇪", "🇧🇩🇪🇸", false],
-  ["https://www.example.com", "See example.com/ferry", true],
-  ["!!!", "", false],
-];
+type Case = { muted: string; hides: string[]; spares: string[] };
 
-test("a muted phrase matches whole words in a row, and any run of a script without spaces", () => {
-  for (const [phrase, text, isMatch] of CASES) {
-    assert.equal(createPhraseMatcher([phrase])(text), isMatch, `${phrase} in ${text}`);
+const { mutedWords }: { mutedWords: Case[] } = JSON.parse(
+  readFileSync(new URL("../../../docs/spec/vectors/documents.json", import.meta.url), "utf8"),
+);
+
+function check(cases: Case[]): void {
+  for (const { muted, hides, spares } of cases) {
+    assert.deepEqual([...hides, ...spares].filter(createMuteMatcher([muted])), hides, muted);
   }
+}
+
+test("muted words hide and spare what the vectors say", () => check(mutedWords));
+
+test("signs, marks and links hide no more than was meant", () =>
+  check([
+    { muted: "cats", hides: ["cats+dogs", "Wait...cats", "@cats", "ca\u00adts", "Cats™"], spares: ["bobcats"] },
+    { muted: ".net", hides: ["(.NET)", "新しい.NET"], spares: ["Wait...net"] },
+    { muted: "c#", hides: ["C#を学ぶ"], spares: ["C", "c#sharp"] },
+    { muted: "か", hides: ["かさ"], spares: ["がっこう"] },
+    { muted: "ก", hides: ["กา"], spares: ["กิน"] },
+    { muted: "sık", hides: ["Sık"], spares: ["sik"] },
+    { muted: "1", hides: ["1 more"], spares: ["1️⃣"] },
+    { muted: "https://www.example.com", hides: ["See example.com/ferry"], spares: ["www.example.org"] },
+    { muted: "!!!", hides: [], spares: ["", "!!!"] },
+  ]));
+
+test("a muted word needs a letter, a digit or an emoji", () => {
+  assert.deepEqual(["?!", "#", "\u200b", "c++", "7", "🇸🇪"].filter(canMute), ["c++", "7", "🇸🇪"]);
 });

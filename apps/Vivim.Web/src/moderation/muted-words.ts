@@ -1,6 +1,6 @@
-// Changes the user's muted words: docs/spec/social.md#mutes-blocks-and-labels.
+// Changes the user's muted words: docs/spec/social.md#muted-words.
 import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
-import { listTokens } from "../text/matcher.ts";
+import { canMute } from "../text/muting.ts";
 import { setPreference } from "./preferences.ts";
 
 const MAX_LENGTH = 100;
@@ -11,7 +11,7 @@ export async function muteWord(typed: string): Promise<void> {
     .replace(/[\s\p{Cc}]+/gu, " ")
     .trim()
     .toLowerCase();
-  if (listTokens(word).length === 0) throw new Error("Enter a letter, a digit or an emoji.");
+  if (!canMute(word)) throw new Error("Enter a letter, a digit or an emoji.");
   if ([...word].length > MAX_LENGTH) throw new Error(`A phrase has at most ${MAX_LENGTH} characters.`);
   await setPreference(PreferenceKind.MUTE_WORD, word, "on");
 }

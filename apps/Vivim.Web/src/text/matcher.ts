@@ -11,37 +11,6 @@ const fold = (text: string) =>
 
 const splitWords = (query: string) => fold(query).split(/\s+/).filter(Boolean);
 
-const LETTER = String.raw`[\p{L}\p{Nd}\p{Mn}\p{Mc}]`;
-
-/** Thai, Lao, Tibetan, Myanmar, Khmer, kana, Han and Hangul, as in Vivim.Social/Projections/SearchWords.cs. */
-const UNSPACED = String.raw`[\u0e00-\u109f\u1780-\u17ff\u3005-\u9fff\uac00-\ud7af\uf900-\ufaff\u{20000}-\u{323af}]`;
-
-const TOKEN = new RegExp(
-  String.raw`\p{RI}{2}|\p{Extended_Pictographic}|(?=${UNSPACED})${LETTER}|(?:(?!${UNSPACED})${LETTER})+`,
-  "gu",
-);
-
-/** People write the same link with and without these parts. */
-const LINK_START = /\b(?:https?:\/\/(?:www\.)?|www\.)(?=\w)/g;
-
-/** Splits a text into its words and emoji. In a script without spaces, each character counts as a word. */
-export function listTokens(text: string): string[] {
-  return fold(text).normalize("NFC").replace(LINK_START, " ").match(TOKEN) ?? [];
-}
-
-/** Returns a test of whether a text has one of some phrases: all its words, whole and in a row. */
-export function createPhraseMatcher(phrases: string[]): (text: string) => boolean {
-  const spell = (tokens: string[]) => ` ${tokens.join(" ")} `;
-  const wanted = phrases
-    .map(listTokens)
-    .filter((tokens) => tokens.length > 0)
-    .map(spell);
-  return (text) => {
-    const spelled = spell(listTokens(text));
-    return wanted.some((phrase) => spelled.includes(phrase));
-  };
-}
-
 /** Returns a test of whether a text has all words of a query, also within longer words. A blank query matches nothing. */
 export function createMatcher(query: string): (text: string) => boolean {
   const words = splitWords(query);

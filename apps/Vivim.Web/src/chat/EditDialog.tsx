@@ -1,5 +1,8 @@
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
+import { NewerVersions } from "../compose/NewerVersions.tsx";
 import { WarningInput } from "../compose/WarningInput.tsx";
+import { type Part, textPart } from "../compose/rebase.ts";
+import { requireChoices, useRevision } from "../compose/useRevision.ts";
 import { splitWarning, writeWarned } from "../posts/content-warning.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Textarea } from "../ui/textarea.tsx";
@@ -13,13 +16,19 @@ type Props = {
   onClose: () => void;
 };
 
+const PARTS: Part<{ warning: string; body: string }>[] = [
+  textPart("content warning", "warning"),
+  textPart("text", "body"),
+];
+
 /** Asks for the new text of a message. A field follows the stored text until the user types in it. */
 export function EditDialog({ text, description, hasWarningField, onSave, onClose }: Props): ReactNode {
   const stored = hasWarningField ? splitWarning(text) : { warning: "", body: text };
-  const [warning = stored.warning, setWarning] = useState<string>();
-  const [body = stored.body, setBody] = useState<string>();
+  const { draft, update, conflicts } = useRevision(stored, PARTS);
+  const { warning, body } = draft;
 
   async function save(): Promise<void> {
+    requireChoices(conflicts);
     const edited = writeWarned({ warning, body });
     if (!edited.trim()) throw new Error("The text is empty.");
     if (warning !== stored.warning || body !== stored.body) await onSave(edited);
@@ -34,8 +43,14 @@ export function EditDialog({ text, description, hasWarningField, onSave, onClose
       onConfirm={save}
       onClose={onClose}
     >
-      {hasWarningField && <WarningInput value={warning} onChange={setWarning} />}
-      <Textarea autoFocus aria-label="New text" value={body} onChange={(event) => setBody(event.target.value)} />
+      {hasWarningField && <WarningInput value={warning} onChange={(typed) => update({ warning: typed })} />}
+      <Textarea
+        autoFocus
+        aria-label="New text"
+        value={body}
+        onChange={(event) => update({ body: event.target.value })}
+      />
+      <NewerVersions conflicts={conflicts} />
     </ConfirmDialog>
   );
 }

@@ -1,16 +1,22 @@
 import { MAX_ATTACHMENTS } from "@vivim/client/internal/protocol/document.ts";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
+import { REPOST_RULES_VERSION } from "@vivim/client/internal/transactions/sign.ts";
 import { ReplyLimit } from "@vivim/client/protos/transaction_pb.js";
 import { EyeOff, ImagePlus } from "lucide-react";
 import { type ClipboardEvent, type DragEvent, type KeyboardEvent, type ReactNode, useState } from "react";
+import { useRules } from "../app/RulesNotice.tsx";
 import { AudienceSelect } from "../chat/AudienceSelect.tsx";
 import { requireSession } from "../device/device.ts";
 import { prepareAttachment } from "../media/prepare.ts";
 import { describeError } from "../node/errors.ts";
+import { usePendingEntries } from "../outbox/pending.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { PictureInput } from "../pictures/PictureInput.tsx";
 import { listTransferredFiles } from "../pictures/transfer.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { ReplyLimitSelect } from "../posts/ReplyLimitSelect.tsx";
+import { usePost } from "../posts/queries.ts";
+import { applyPending } from "../posts/optimistic.ts";
 import { useThreadRulesNotice } from "../posts/thread-rules.tsx";
 import { useAct } from "../ui/act.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
@@ -18,9 +24,11 @@ import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Dialog } from "../ui/dialog.tsx";
+import { DraftCard } from "./DraftCard.tsx";
 import { DraftPictures } from "./DraftPictures.tsx";
 import { LengthCounter } from "./LengthCounter.tsx";
 import { MentionTextarea } from "./MentionTextarea.tsx";
+import { NewerVersions } from "./NewerVersions.tsx";
 import { OtherVersions } from "./OtherVersions.tsx";
 import { WarningInput } from "./WarningInput.tsx";
 import { type DraftState, storePicture } from "./drafts.ts";
@@ -29,6 +37,7 @@ import {
   getDraftKey,
   getFinalText,
   isEmptyPost,
+  isRepostDraft,
   NO_AUDIENCE,
   type PostDraft,
   submitDraft,
@@ -48,13 +57,23 @@ const PILL = "h-9 w-fit max-w-full rounded-full text-sm";
 type Props = { target: ComposeTarget; onClose: () => void };
 
 /** Writes a post, a reply, a quote or an edit. */
-export default function ComposeDialog(props: Props): ReactNode {
-  return <DraftDialog key={getDraftKey(props.target)} {...props} />;
+export default function ComposeDialog({ target, onClose }: Props): ReactNode {
+  const key = getDraftKey(target);
+  if (target.kind === "edit") return <EditDialog key={key} opened={target.post} onClose={onClose} />;
+  return <DraftDialog key={key} target={target} onClose={onClose} />;
+}
+
+/** Follows the post while another device edits it. */
+function EditDialog({ opened, onClose }: { opened: FeedPost; onClose: () => void }): ReactNode {
+  const { data: latest } = usePost(opened.id);
+  const [post, setPost] = useState(opened);
+  if (latest && latest.edits > post.edits && !latest.missing && !latest.isDeleted) setPost(latest);
+  return <DraftDialog target={{ kind: "edit", post }} onClose={onClose} />;
 }
 
 function DraftDialog({ target, onClose }: Props): ReactNode {
   const draftKey = getDraftKey(target);
-  const { draft, update, discard, hold, ...versions } = useSharedDraft(target);
+  const { draft, update, discard, hold, conflicts, ...versions } = useSharedDraft(target);
   const [isDiscarding, setDiscarding] = useState(false);
   const [isWarningOpen, setWarningOpen] = useState(false);
   const attach = useAct({
@@ -77,9 +96,12 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
   const isCleaned = draft.pictures.some(({ storageKey }) => storageKey);
   const hasAudience = draft.audience !== NO_AUDIENCE;
   const beginsPublicThread = (target.kind === "new" || target.kind === "quote") && draft.audience === "public";
-  const isLimited = beginsPublicThread && Boolean(draft.replyLimit);
+  const entries = usePendingEntries();
+  const isRepost = isRepostDraft(target, draft);
+  const isRepeat = isRepost && target.kind === "quote" && applyPending(target.post, entries).isReposted;
+  const isLimited = beginsPublicThread && !isRepost && Boolean(draft.replyLimit);
   const rulesNotice = useThreadRulesNotice();
-  const isValid = !isEmpty && hasAudience && !problem && !(isLimited && rulesNotice);
+  const isValid = !isEmpty && !isRepeat && hasAudience && !problem && conflicts.length === 0 && !(isLimited && rulesNotice);
   const canSubmit = isValid && !attach.isPending && !submit.isPending && !isDiscarding;
 
   function finish(): void {
@@ -148,9 +170,12 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
       </div>
       {isLimited && rulesNotice}
       <OtherVersions {...versions} />
+      <NewerVersions conflicts={conflicts} />
       <DraftPictures pictures={draft.pictures} onChange={(pictures) => update({ pictures })} />
+      <DraftCard draft={draft} onChange={(cardChoice) => update({ cardChoice })} />
       <div role="status" className="text-xs text-muted-foreground">
         {isEmpty && (hasInput || target.kind === "edit") && <p>A post needs a visible text, a picture or a video.</p>}
+        {isRepost && <p>{isRepeat ? "You have reposted this. A quote needs a comment." : "Without a comment, this is a repost."}</p>}
         {!hasAudience && <p>This draft comes from another device. Choose who can read it.</p>}
         {hasAudience && draft.audience !== "public" && (
           <p>This post is encrypted. Only its present audience can read it.</p>
@@ -158,9 +183,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
         {isLimited && <p>Everybody can read this post, and see who may reply.</p>}
         {attach.isPending && <p>Preparing files…</p>}
         {isCleaned && <p>Location and camera data have been removed.</p>}
-        {target.kind === "edit" && (
-          <p>The earlier version is withdrawn, but readers may have copies. New mentions notify nobody.</p>
-        )}
+        {target.kind === "edit" && <EditNote />}
       </div>
       {target.kind === "quote" && <ReferencedPost id={target.post.id} />}
       <ErrorAlert error={problem ?? submit.error ?? attach.error} />
@@ -209,6 +232,16 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
         />
       )}
     </Dialog>
+  );
+}
+
+function EditNote(): ReactNode {
+  const { data: status } = useRules(REPOST_RULES_VERSION);
+  return (
+    <p>
+      The earlier version is withdrawn, but readers may have copies.
+      {status && status.rulesVersion < REPOST_RULES_VERSION && " On this chain, an edit cannot change whom the post mentions."}
+    </p>
   );
 }
 

@@ -85,6 +85,11 @@ export function listDraftKeys(): string[] {
   return Object.keys(localStorage).flatMap((item) => (item.startsWith(PREFIX) ? item.slice(PREFIX.length) : []));
 }
 
+/** Whether a form has left a draft. */
+export function hasDraft(key: string): boolean {
+  return localStorage.getItem(PREFIX + key) !== null;
+}
+
 /** The stored fields of a draft, if any. */
 export function readDraft(key: string): object {
   try {

@@ -5,8 +5,8 @@ import { getCachedName } from "../people/queries.ts";
 import { splitWarning } from "../posts/content-warning.ts";
 import { requestSync } from "../sync/background.ts";
 import { followDraft, isShared, saveDraft, toSharedText, type Versions } from "../sync/drafts.ts";
-import { decodeMentions } from "../text/mentions.ts";
-import { type DraftState, readDraft, useDraft } from "./drafts.ts";
+import { decodeMentions, encodeMentions } from "../text/mentions.ts";
+import { readDraft } from "./drafts.ts";
 import {
   type ComposeTarget,
   createDraft,
@@ -15,9 +15,11 @@ import {
   NO_AUDIENCE,
   type PostDraft,
 } from "./post-draft.ts";
+import { type Part, textPart } from "./rebase.ts";
+import { picturesPart, type Revision, useStoredRevision } from "./useRevision.ts";
 
 /** `others` are the texts that compete with the draft's own. */
-export type SharedDraft = DraftState<PostDraft> & {
+export type SharedDraft = Revision<PostDraft> & {
   others: string[];
   take: (text: string) => void;
   dismiss: (text: string) => void;
@@ -28,10 +30,18 @@ export type SharedDraft = DraftState<PostDraft> & {
 /** Each operation carries the whole text, so only a real pause makes an operation. */
 const PAUSE_MS = 5_000;
 
-/** As `useDraft`. It synchronises when the composer opens and closes, and after a pause in typing. */
+/** What an edit replaces. */
+const PARTS: Part<PostDraft>[] = [
+  { label: "text", fields: ["text", "mentions"], spell: encodeMentions, show: ({ text }) => text },
+  textPart("content warning", "warning"),
+  picturesPart("choice of files"),
+];
+
+/** As `useStoredRevision`. It synchronises when the composer opens and closes, and after a pause in typing. */
 export function useSharedDraft(target: ComposeTarget): SharedDraft {
   const key = getDraftKey(target);
-  const { draft, update, discard } = useDraft(key, () => createDraft(target));
+  const parts = target.kind === "edit" ? PARTS : [];
+  const { draft, update, discard, conflicts } = useStoredRevision(key, createDraft(target), parts);
   const [rivals, setRivals] = useState<string[]>([]);
   // The text that `take` has replaced, so that a slip can be undone.
   const [displaced, setDisplaced] = useState<string>();
@@ -78,6 +88,7 @@ export function useSharedDraft(target: ComposeTarget): SharedDraft {
 
   return {
     draft,
+    conflicts,
     others,
     update(change) {
       update(change);

@@ -4,7 +4,7 @@ import { Page } from "../app/Page.tsx";
 import { getViewer } from "../device/device.ts";
 import { useStore } from "../device/store.ts";
 import { unsentMessages } from "../messages/summary.ts";
-import { FoldedText } from "../posts/FoldedText.tsx";
+import { PostContent } from "../posts/PostContent.tsx";
 import { EmptyState } from "../ui/list.tsx";
 import { EntryStatus } from "./EntryStatus.tsx";
 import { useOutbox } from "./pending.ts";
@@ -25,7 +25,7 @@ export function OutboxPage(): ReactNode {
         {entries.map((pending) => (
           <li key={pending.id} className="grid grid-cols-1 gap-1.5 border-b px-4 pt-3 pb-2">
             <h2 className="overflow-hidden font-semibold">{pending.entry.summary}</h2>
-            <FoldedText text={pending.entry.content?.text ?? ""} />
+            {pending.entry.content && <PostContent content={{ ...pending.entry.content, attachments: [] }} />}
             <EntryStatus pending={pending} />
           </li>
         ))}

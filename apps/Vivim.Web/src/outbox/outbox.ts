@@ -16,9 +16,9 @@ export type StoredEntry = { id: number; entry: Entry };
 
 const MAX_ENTRIES = 200;
 
-/** Adds an action of the user, and returns once it is on the disk. A double click adds it only once. */
-export async function enqueue(summary: string, action: Action, content?: Content): Promise<void> {
-  await addEntry(summary, action, content);
+/** Adds an action of the user, and returns once it is on the disk. It skips the repeat of any action but a post. */
+export async function enqueue(summary: string, action: Action, content?: Content, replaces?: string): Promise<void> {
+  await addEntry(summary, action, content, replaces);
 }
 
 /**
@@ -60,15 +60,22 @@ export async function enqueueAndWait(
 }
 
 /** Returns the new entry's key, or undefined if the last entry already does the same. */
-async function addEntry(summary: string, action: Action, content?: Content): Promise<number | undefined> {
+async function addEntry(
+  summary: string,
+  action: Action,
+  content?: Content,
+  replaces?: string,
+): Promise<number | undefined> {
   const database = await openDatabase();
   if ((await database.count("outbox")) >= MAX_ENTRIES) {
     throw new Error(`The outbox is full: it holds at most ${MAX_ENTRIES} actions.`);
   }
   const { store, done } = database.transaction("outbox", "readwrite", DURABLE);
-  const entry = createEntry(summary, requireSession().did, action, content);
+  const entry = { ...createEntry(summary, requireSession().did, action, content), replaces };
   const last = await store.openCursor(null, "prev");
-  if (last && last.value.failure === undefined && isSameAction(last.value, entry)) return undefined;
+  const isRepeat = last && last.value.failure === undefined && isSameAction(last.value, entry);
+  // People do say the same thing twice, and `useAct` has already dropped a double click.
+  if (isRepeat && action.case !== "post") return undefined;
   const [id] = await Promise.all([store.add(entry), done]);
   publish("outboxChanged", null);
   return id;

@@ -1,6 +1,6 @@
 // Empties the outbox. One tab sends for all, so no two take the same nonce.
 import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
-import { backOff } from "@vivim/client/internal/node/retry.ts";
+import { backOff, retry } from "@vivim/client/internal/node/retry.ts";
 import { deliver } from "@vivim/client/internal/transactions/delivery.ts";
 import { openDatabase } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
@@ -8,6 +8,7 @@ import { publish, runAsLeader, subscribe } from "../device/tabs.ts";
 import { describeDelay, describeError } from "../node/errors.ts";
 import { getDestination } from "./destination.ts";
 import { listEntries, type StoredEntry, updateEntry } from "./outbox.ts";
+import { checkReplaced } from "./replaced.ts";
 
 /** Sends the entries one after another. A failed entry waits for the user, and holds up no other. */
 export function startSender(): void {
@@ -40,11 +41,14 @@ async function send({ id, entry }: StoredEntry): Promise<void> {
   const unsubscribe = subscribe("outboxChanged", async () => {
     if ((await database.getKey("outbox", id)) === undefined) discarded.abort();
   });
+  const { signal } = discarded;
+  const onRetry = (error: unknown) => publish("delayed", { id, reason: describeDelay(error) });
   try {
+    await retry(() => checkReplaced(entry), { signal, onRetry });
     const height = await deliver(getDestination(), entry, {
       key: requireSession().key,
-      signal: discarded.signal,
-      onRetry: (error) => publish("delayed", { id, reason: describeDelay(error) }),
+      signal,
+      onRetry,
       onProgress: (text) => publish("progressed", { id, summary: entry.summary, text }),
       async save() {
         if (!(await updateEntry(id, () => entry))) throw new Error("The entry has been discarded.");

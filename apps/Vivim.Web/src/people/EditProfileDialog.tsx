@@ -1,11 +1,16 @@
 import { MAX_TEXT_BYTES } from "@vivim/client/internal/protocol/document.ts";
 import { utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import { MAX_NAME_LENGTH } from "@vivim/client/internal/protocol/first-line.ts";
 import type { PersonProfile } from "@vivim/client/protos/people_pb.js";
 import { Camera, UserRound } from "lucide-react";
 import { type ReactNode, type SubmitEvent, useState } from "react";
 import { DraftThumbnail } from "../compose/DraftPictures.tsx";
-import { type DraftPicture, loadPicture, storePicture, useDraft } from "../compose/drafts.ts";
+import { NewerVersions } from "../compose/NewerVersions.tsx";
+import { type DraftPicture, loadPicture, storePicture } from "../compose/drafts.ts";
+import { type Part, textPart } from "../compose/rebase.ts";
+import { picturesPart, useStoredRevision } from "../compose/useRevision.ts";
 import { enqueue } from "../outbox/outbox.ts";
+import { nameProfileRevision } from "../outbox/replaced.ts";
 import { PictureInput } from "../pictures/PictureInput.tsx";
 import { preparePicture } from "../pictures/prepare.ts";
 import { pluralize } from "../text/format.ts";
@@ -18,20 +23,26 @@ import { Dialog, DialogFooter } from "../ui/dialog.tsx";
 import { Field } from "../ui/field.tsx";
 import { Input } from "../ui/input.tsx";
 import { Textarea } from "../ui/textarea.tsx";
+import { useProfileLanguage } from "./profile-language.ts";
 
 type ProfileDraft = { name: string; about: string; pictures: DraftPicture[] };
 
 const DRAFT_KEY = "profile";
-const MAX_NAME_LENGTH = 64;
 const PICTURE_SIDE = 400;
+const PARTS: Part<ProfileDraft>[] = [
+  textPart("name", "name"),
+  textPart("text about you", "about"),
+  picturesPart("picture"),
+];
 
 /** Changes the user's name, description and picture. */
 export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile; onClose: () => void }): ReactNode {
-  const { draft, update, discard } = useDraft<ProfileDraft>(DRAFT_KEY, () => ({
+  const present = {
     name: profile.name,
     about: profile.about,
     pictures: profile.picture ? [{ cid: profile.picture, mediaType: profile.pictureMediaType, alt: "" }] : [],
-  }));
+  };
+  const { draft, update, discard, conflicts } = useStoredRevision<ProfileDraft>(DRAFT_KEY, present, PARTS);
   const [picture] = draft.pictures;
   const [isDiscarding, setDiscarding] = useState(false);
   const isChanged =
@@ -41,7 +52,7 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
     onSuccess: (stored) => update({ pictures: [stored] }),
     scope: { id: DRAFT_KEY },
   });
-  const save = useAct({ mutationFn: saveProfile, onSuccess: finish });
+  const save = useAct({ mutationFn: (saved: ProfileDraft) => saveProfile(saved, profile), onSuccess: finish });
 
   function finish(): void {
     discard();
@@ -77,12 +88,13 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
         <Field label="About you">
           <Textarea value={draft.about} onChange={({ target }) => update({ about: target.value })} />
         </Field>
+        <NewerVersions conflicts={conflicts} />
         <ErrorAlert error={save.error} />
         <DialogFooter>
           <Button variant="secondary" onClick={isChanged ? () => setDiscarding(true) : finish}>
             Discard changes
           </Button>
-          <Button type="submit" disabled={pick.isPending || save.isPending}>
+          <Button type="submit" disabled={pick.isPending || save.isPending || conflicts.length > 0}>
             Save
           </Button>
         </DialogFooter>
@@ -100,13 +112,18 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
   );
 }
 
-async function saveProfile(draft: ProfileDraft): Promise<void> {
+async function saveProfile(draft: ProfileDraft, replaced: PersonProfile): Promise<void> {
   const name = cleanName(draft.name);
   if (!name) throw new Error("Enter a name.");
   if ([...name].length > MAX_NAME_LENGTH) throw new Error(`A name can have at most ${MAX_NAME_LENGTH} characters.`);
-  const text = `${name}\n${cleanText(draft.about)}`.trimEnd();
+  const text = cleanText(draft.about);
   const excess = utf8(text).length - MAX_TEXT_BYTES;
   if (excess > 0) throw new Error(`The text about you is ${pluralize(excess, "byte")} too long.`);
   const attachments = await Promise.all(draft.pictures.map(loadPicture));
-  await enqueue("Update your profile", { case: "setProfile", value: {} }, { text, attachments });
+  await enqueue(
+    "Update your profile",
+    { case: "setProfile", value: {} },
+    { ...kept, name, text, attachments },
+    nameProfileRevision(replaced),
+  );
 }

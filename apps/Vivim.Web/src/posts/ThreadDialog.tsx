@@ -24,7 +24,8 @@ export default function ThreadDialog({ post, onClose }: Props): ReactNode {
 }
 
 function LimitDialog({ post, onClose }: Props): ReactNode {
-  const [limit, setLimit] = useState(post.replyLimit);
+  // It follows the user's other devices until they choose here.
+  const [limit = post.replyLimit, setLimit] = useState<FeedPost["replyLimit"]>();
   const save = () =>
     enqueue("Change who can reply", { case: "limitReplies", value: { post: fromHex(post.id), limit } });
   return (

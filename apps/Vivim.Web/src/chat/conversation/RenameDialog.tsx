@@ -2,7 +2,10 @@ import { MAX_NAME_LENGTH } from "@vivim/client/internal/messages/circles/entry.t
 import { getShownName } from "@vivim/client/internal/messages/circles/roster.ts";
 import { renameCircle } from "@vivim/client/internal/messages/operations.ts";
 import type { Roster } from "@vivim/client/protos/circle_pb.js";
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
+import { NewerVersions } from "../../compose/NewerVersions.tsx";
+import { textPart } from "../../compose/rebase.ts";
+import { requireChoices, useRevision } from "../../compose/useRevision.ts";
 import { getMessageDevice } from "../../messages/device.ts";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
 import { Field } from "../../ui/field.tsx";
@@ -10,9 +13,11 @@ import { Input } from "../../ui/input.tsx";
 
 /** Asks for a circle's new name. */
 export function RenameDialog({ roster, onClose }: { roster: Roster; onClose: () => void }): ReactNode {
-  const [name, setName] = useState(getShownName(roster));
+  const { draft, update, conflicts } = useRevision({ name: getShownName(roster) }, [textPart("name", "name")]);
+  const { name } = draft;
 
   async function save(): Promise<void> {
+    requireChoices(conflicts);
     if (name.trim() !== getShownName(roster)) await renameCircle(getMessageDevice(), roster.circle, name.trim());
   }
 
@@ -26,8 +31,9 @@ export function RenameDialog({ roster, onClose }: { roster: Roster; onClose: () 
       onClose={onClose}
     >
       <Field label="Circle name">
-        <Input maxLength={MAX_NAME_LENGTH} value={name} onChange={(event) => setName(event.target.value)} />
+        <Input maxLength={MAX_NAME_LENGTH} value={name} onChange={(event) => update({ name: event.target.value })} />
       </Field>
+      <NewerVersions conflicts={conflicts} />
     </ConfirmDialog>
   );
 }

@@ -12,7 +12,8 @@ type Props = { id: string; timerS: number; onClose: () => void };
 
 /** Asks after what time the user's messages in a chat expire. */
 export function TimerDialog({ id, timerS, onClose }: Props): ReactNode {
-  const [chosen, setChosen] = useState(timerS);
+  // It follows the user's other devices until they choose here.
+  const [chosen = timerS, setChosen] = useState<number>();
 
   async function save(): Promise<void> {
     await setTimer(id, chosen);

@@ -19,7 +19,7 @@ import { GapNote } from "./conversation/GapNote.tsx";
 import { MessageBody } from "./conversation/MessageBody.tsx";
 import { MessageMenu } from "./conversation/MessageMenu.tsx";
 import { Parent, ReactionCounts } from "./conversation/MessageParts.tsx";
-import { useChosenMessage, useConversations, useMessage, useMessageOptions } from "./queries.ts";
+import { useChosenMessage, useConversations, useHasNoReaders, useMessage, useMessageOptions } from "./queries.ts";
 
 /** A post for friends or a circle, which this browser has decrypted. */
 export default function PrivatePost({ id }: { id: string }): ReactNode {
@@ -27,6 +27,7 @@ export default function PrivatePost({ id }: { id: string }): ReactNode {
   const circle = useConversations().data?.find((one) => one.id === post?.conversation);
   const hidden = useHiddenPeople().data;
   const options = useMessageOptions();
+  const hasNoReaders = useHasNoReaders(id);
   const [answered, setAnswered] = useChosenMessage();
   if (!post || post.isDeleted || hidden?.mute.includes(post.sender) || hidden?.block.includes(post.sender)) return null;
 
@@ -69,9 +70,13 @@ export default function PrivatePost({ id }: { id: string }): ReactNode {
           {isForFriends && !isOwn && !gap && (
             <p className="text-xs text-muted-foreground">Only the author sees your replies and reactions.</p>
           )}
-          {delivery && (
+          {delivery && hasNoReaders !== undefined && (
             <p className="text-xs text-muted-foreground">
-              <DeliveryNote delivery={delivery} />
+              {hasNoReaders ? (
+                "Only you can read this: you had no friends to send it to."
+              ) : (
+                <DeliveryNote delivery={delivery} />
+              )}
             </p>
           )}
         </div>

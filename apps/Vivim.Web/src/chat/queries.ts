@@ -6,6 +6,7 @@ import {
   type ChatSettings,
   type Conversation,
   findMessage,
+  hasNoReaders,
   listReplies,
   readSettings,
 } from "@vivim/client/internal/messages/history.ts";
@@ -55,6 +56,12 @@ export function useChosenMessage(): [message: Message | undefined, choose: (mess
   const [chosen, choose] = useState<Message>();
   const { data: stored = chosen } = useMessage(chosen?.id);
   return [stored && !stored.isDeleted ? stored : undefined, choose];
+}
+
+/** Whether one of the user's posts for friends has gone to nobody. Undefined while that loads. */
+export function useHasNoReaders(id: string): boolean | undefined {
+  return useQuery({ queryKey: ["messages", "noReaders", id], queryFn: () => hasNoReaders(getMessageDevice(), id) })
+    .data;
 }
 
 /** The replies in a private post's thread, oldest first. */

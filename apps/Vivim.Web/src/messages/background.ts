@@ -17,9 +17,10 @@ import { queryClient } from "../node/query-client.ts";
 import { readConversations } from "./conversations.ts";
 import { getMessageDevice } from "./device.ts";
 import { claimFirstMailbox } from "./first-claim.ts";
-import { dropMutedPosts } from "./muted-posts.ts";
+import { readMuteTest } from "./muted-posts.ts";
 import { carryMutes } from "./mutes.ts";
-import { losses, mailboxSignals, privateNotifications, privatePosts, unreadChats } from "./summary.ts";
+import { watchPreferences } from "./preference-watch.ts";
+import { hasReadPrivate, losses, mailboxSignals, privateNotifications, privatePosts, unreadChats } from "./summary.ts";
 import { refreshUnsent } from "./unsent.ts";
 
 /** A key that may not use messages stays so, and a mailbox rarely moves. */
@@ -36,6 +37,7 @@ export function watchMailbox(): void {
   subscribe("entryRefused", (entry) => console.info("An entry is refused:", entry));
   clock.watch(refresh);
   void refresh();
+  watchPreferences().catch(console.warn);
   // A tab of an earlier app has lost the database, but still holds its lock.
   runAsLeader(`mailbox/${VERSION}`, async () => {
     retry(claimFirstMailbox).catch(console.warn);
@@ -73,21 +75,27 @@ async function refresh(): Promise<void> {
     await refreshUnsent(conversations);
     carryMutes(conversations).catch(console.warn);
     await refreshAtExpiry();
+    const isMuted = await readMuteTest();
     privatePosts.set(
-      (await dropMutedPosts(posts)).map(({ id, sender, sequence, content }) => ({
-        id,
-        author: sender,
-        timeMs: sequence / 1_000n,
-        text: content.text,
-      })),
+      posts
+        .filter((post) => !isMuted(post))
+        .map(({ id, sender, sequence, content }) => ({
+          id,
+          author: sender,
+          timeMs: sequence / 1_000n,
+          text: content.text,
+        })),
     );
-    privateNotifications.set(await listNotifications(getMessageDevice(), conversations, posts));
+    const notifications = await listNotifications(getMessageDevice(), conversations, posts);
+    privateNotifications.set(notifications.filter(({ message }) => !isMuted(message)));
+    hasReadPrivate.set(true);
     await loadCallsIfNeeded(conversations);
     // The chat's code could not load once the node is down, and the history in this browser must open then too.
     if (conversations.length > 0) await loadChat();
   } catch (error) {
     // The user has signed out in another tab, or a part of the app did not load.
     console.warn(error);
+    hasReadPrivate.set(true);
   }
 }
 

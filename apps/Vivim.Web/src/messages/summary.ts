@@ -2,7 +2,8 @@
 import type { MessageDevice } from "@vivim/client/internal/messages/device.ts";
 import type { PrivateNotification } from "@vivim/client/internal/messages/notifications.ts";
 import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
-import { createStore } from "../device/store.ts";
+import { getViewer } from "../device/device.ts";
+import { createStore, useStore } from "../device/store.ts";
 
 /** A post for friends or a circle. `text` is what the search reads. */
 export type PrivatePostRef = { id: string; author: string; timeMs: bigint; text: string };
@@ -37,8 +38,16 @@ export const mailboxSignals = createStore(0);
 /** The latest private posts, newest first. */
 export const privatePosts = createStore<PrivatePostRef[]>([]);
 
+/** Whether the two stores of private posts and notifications have been filled once, or that has failed. */
+export const hasReadPrivate = createStore(false);
+
 /** What the operator has lost. It brings its own way to dismiss, since no code loads while the node is down. */
 export const losses = createStore<{ warnings: string[]; dismiss: () => Promise<void> } | undefined>(undefined);
+
+/** Whether a list may still get private rows, and so must not say that it is empty. */
+export function useIsReadingPrivate(): boolean {
+  return !useStore(hasReadPrivate) && getViewer() !== undefined;
+}
 
 /** Returns the device, for code that loads with the feed and so must not import it. */
 export async function loadMessageDevice(): Promise<MessageDevice> {

@@ -15,7 +15,7 @@ export function KindSwitches({ preference, legend, kinds, children }: Props): Re
   const { data, error } = useHiddenPeople();
   const off = preference === PreferenceKind.PUSH ? data?.unpushed : data?.silenced;
   return (
-    <fieldset disabled={!data} className="grid grid-cols-1 text-sm">
+    <fieldset disabled={!data} className="grid grid-cols-1 text-sm disabled:[&_input]:invisible">
       <legend className="mb-1 font-semibold">{legend}</legend>
       {Object.entries(kinds).map(([name, label]) => (
         <Switch key={name} preference={preference} name={name} label={label} isOn={!off?.includes(name)} />

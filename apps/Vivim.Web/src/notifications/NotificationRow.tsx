@@ -56,13 +56,13 @@ export function NotificationRow({ causes, children }: { causes: [Cause, ...Cause
   const { icon: Icon, text } = first.reposted ? REPOST : (KINDS[first.kind] ?? UNKNOWN);
   const emoji = [...new Set(causes.flatMap((one) => one.emoji || []))].slice(0, MAX_EMOJI);
   return (
-    <li className={cn("flex gap-3 border-b px-4 py-3", !first.isRead && "bg-accent/50")}>
+    <li data-person={first.actor} className={cn("flex gap-3 border-b px-4 py-3", !first.isRead && "bg-accent/50")}>
       <AvatarLink did={first.actor} />
       <div className="grid grow grid-cols-1 gap-2">
         <div className="flex flex-wrap items-center justify-between gap-2">
           <div className="grid">
             <div className="flex min-w-0 flex-wrap items-baseline gap-x-1">
-              <NameLink did={first.actor} name={first.actorName} isStranger={REQUESTS.includes(first.kind)} />
+              <NameLink did={first.actor} name={first.actorName} isAgent={first.actorIsAgent} isStranger={REQUESTS.includes(first.kind)} />
               {others.length > 0 && ` and ${pluralize(others.length, "other")}`}
             </div>
             <p className="flex flex-wrap items-center gap-x-1.5 text-muted-foreground">
@@ -87,9 +87,9 @@ function People({ causes }: { causes: Cause[] }): ReactNode {
     <details>
       <summary className="w-fit cursor-pointer text-sm font-medium text-primary">Show all {causes.length}</summary>
       {causes.map((one, index) => (
-        <div key={index} className="mt-2 flex items-center gap-2">
+        <div key={index} data-person={one.actor} className="mt-2 flex items-center gap-2">
           <AvatarLink did={one.actor} className="size-7" />
-          <NameLink did={one.actor} name={one.actorName} />
+          <NameLink did={one.actor} name={one.actorName} isAgent={one.actorIsAgent} />
           {one.emoji && <Emoji emoji={one.emoji} />}
           <Age timeMs={one.timeMs} />
           <span className="ms-auto">

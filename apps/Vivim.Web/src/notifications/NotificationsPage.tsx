@@ -5,14 +5,15 @@ import { type Notification, NotificationKind } from "@vivim/client/protos/social
 import { Bell } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useEffect, useState, useSyncExternalStore } from "react";
 import { Page } from "../app/Page.tsx";
-import { loadMessageDevice } from "../messages/summary.ts";
+import { loadMessageDevice, useIsReadingPrivate } from "../messages/summary.ts";
 import { LabelsLink } from "../moderation/LabelsLink.tsx";
+import { useHiddenPeople } from "../moderation/preferences.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
 import { toastError } from "../ui/toast.tsx";
 import { NotificationRow } from "./NotificationRow.tsx";
 import { OwnPostLink } from "./OwnPostLink.tsx";
-import { type Group, groupNotifications } from "./groups.ts";
+import { groupNotifications, groupPrivateNotifications } from "./groups.ts";
 import { markRead, useNotifications, usePrivateNotifications } from "./queries.ts";
 
 const PrivateSubject = lazy(() => import("./PrivateSubject.tsx").catch(throwLoadError));
@@ -36,33 +37,35 @@ export function NotificationsPage(): ReactNode {
   const groups = groupNotifications(notifications ?? []);
   // A private one that is older than the loaded pages waits for them, unless it is new.
   const oldestMs = query.hasNextPage ? (notifications?.at(-1)?.timeMs ?? 0n) : 0n;
-  const rows = [...groups, ...own.filter(({ isRead, timeMs }) => !isRead || timeMs >= oldestMs)].sort((a, b) =>
-    Number(getTime(b) - getTime(a)),
-  );
+  const ownGroups = groupPrivateNotifications(own.filter(({ isRead, timeMs }) => !isRead || timeMs >= oldestMs));
+  const rows = [...groups, ...ownGroups].sort(([a], [b]) => Number(b.timeMs - a.timeMs));
+  const isReadingPrivate = useIsReadingPrivate();
+  const isLoading = useHiddenPeople().isLoading || isReadingPrivate;
 
   return (
     <Page title="Notifications">
       <LabelsLink />
       {notifications ? (
         <ul>
-          {rows.map((row) =>
-            Array.isArray(row) ? (
-              <NotificationRow key={row[0].cursor} causes={row}>
-                <Subject notification={row[0]} />
-              </NotificationRow>
-            ) : (
-              <NotificationRow key={row.id} causes={[row]}>
+          {rows.map((row) => {
+            const [first] = row;
+            return (
+              <NotificationRow key={"cursor" in first ? first.cursor : first.id} causes={row}>
                 <Suspense>
-                  <PrivateSubject id={row.id} />
+                  {"cursor" in first ? (
+                    <Subject notification={first} />
+                  ) : (
+                    <PrivateSubject kind={first.kind} message={first.message} />
+                  )}
                 </Suspense>
               </NotificationRow>
-            ),
-          )}
+            );
+          })}
         </ul>
       ) : (
         <QueryFallback query={query} />
       )}
-      {notifications && rows.length === 0 && (
+      {notifications && rows.length === 0 && !isLoading && (
         <EmptyState icon={Bell} title="No notifications yet">
           Replies, mentions, reactions, reposts, follows, friend requests and invitations appear here.
         </EmptyState>
@@ -70,10 +73,6 @@ export function NotificationsPage(): ReactNode {
       <LoadMore query={query} />
     </Page>
   );
-}
-
-function getTime(row: Group | PrivateNotification): bigint {
-  return Array.isArray(row) ? row[0].timeMs : row.timeMs;
 }
 
 function Subject({ notification: { kind, post, reposted } }: { notification: Notification }): ReactNode {

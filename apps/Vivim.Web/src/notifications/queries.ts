@@ -34,7 +34,7 @@ export function usePrivateNotifications(): PrivateNotification[] {
   if (!data) return [];
   return all
     .filter(({ actor }) => !data.mute.includes(actor) && !data.block.includes(actor))
-    .filter(({ kind }) => !data.silenced.includes(kind === NotificationKind.REPLY ? "reply" : "circle-invitation"));
+    .filter(({ kind }) => !data.silenced.includes(NotificationKind[kind].toLowerCase().replaceAll("_", "-")));
 }
 
 /** The number of unread notifications, such as "3" or "30+". Empty if there are none. */

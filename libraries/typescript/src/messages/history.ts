@@ -19,6 +19,7 @@ import {
   STORES,
 } from "./database.ts";
 import type { MessageDevice } from "./device.ts";
+import { ofFriends } from "./events/conversation.ts";
 import { mayAnswerIn } from "./events/readers.ts";
 import { isKeyChange, isWritten } from "./events/system-messages.ts";
 import { decodeEvent, getStageRange, isExpired } from "./events/table.ts";
@@ -141,6 +142,12 @@ export async function findMessage(device: MessageDevice, id: string): Promise<Me
   return row && !isExpired(device.clock, row) ? (await view(device, database, [row]))[0] : undefined;
 }
 
+/** Whether one of the user's posts for friends has left while they had none, so that nobody else can ever read it. */
+export async function hasNoReaders(device: MessageDevice, id: string): Promise<boolean> {
+  const record = (await (await device.getDatabase()).get("events", id))?.record;
+  return record?.conversation === ofFriends(device.did) && record.readers?.length === 0;
+}
+
 /** Lists the event of a message and those of its edits, oldest first. It is empty if nobody has written it. */
 export async function listVersions(device: MessageDevice, message: Message): Promise<MessageEvent[]> {
   const reading = (await device.getDatabase()).transaction(STORES);
@@ -201,8 +208,11 @@ export async function listReplies(device: MessageDevice, posts: string[]): Promi
   const reading = database.transaction(STORES);
   const rows = (await Promise.all(posts.map((id) => listThread(device, reading, id)))).flat();
   if (rows.length === 0) return [];
-  const hidden = await listUnaccepted(database);
-  const shown = rows.filter((row) => !isExpired(device.clock, row) && !hidden.has(row.record.conversation));
+  const unaccepted = await listUnaccepted(database);
+  // Only a post's readers can answer it, so a former friend's reply is no stranger's request.
+  const isShown = ({ record: { conversation } }: EventRow) =>
+    !unaccepted.has(conversation) || (isDid(conversation) && unaccepted.get(conversation) === MailboxStatus.REQUEST);
+  const shown = rows.filter((row) => !isExpired(device.clock, row) && isShown(row));
   const replies = await view(device, database, shown);
   return replies.filter(({ isDeleted }) => !isDeleted).sort((a, b) => Number(a.sequence - b.sequence));
 }
@@ -222,7 +232,10 @@ export async function listConversations(device: MessageDevice): Promise<Conversa
       : [];
   });
   // All at once, since each takes many trips to the database. The mailbox hides a blocked one from the next synchronisation on.
-  const conversations = (await Promise.all(described)).filter(({ isBlocked }) => !isBlocked);
+  const conversations: Conversation[] = [];
+  for (const one of await Promise.all(described)) {
+    if (!one.isBlocked && (one.isDeleted || !(await asksNothing(device, one)))) conversations.push(one);
+  }
   // A first message to a person has no circle until it leaves.
   const begun = new Set(known.map(({ conversation }) => conversation));
   for (const id of new Set((await listUnsent(device)).map(({ conversation }) => conversation)).difference(begun)) {
@@ -292,9 +305,21 @@ export async function markRead(
   device.host.publish("messagesChanged", null);
 }
 
-async function listUnaccepted(database: Database): Promise<Set<string>> {
-  const circles = await database.getAll("circles");
-  return new Set(circles.filter(({ status }) => status > MailboxStatus.ACTIVE).map((one) => one.conversation));
+/** Lists the conversations that are requests or hidden, with their statuses. */
+export async function listUnaccepted(database: Database): Promise<Map<string, MailboxStatus>> {
+  const circles = (await database.getAll("circles")).filter(({ status }) => status > MailboxStatus.ACTIVE);
+  return new Map(circles.sort((a, b) => a.status - b.status).map((one) => [one.conversation, one.status]));
+}
+
+/** Whether a direct request has only answers to the user's posts for friends, as a former friend's may. */
+async function asksNothing(device: MessageDevice, { id, isRequest, last }: Conversation): Promise<boolean> {
+  if (!isRequest || !isDid(id) || (last && !last.threadId)) return false;
+  const database = await device.getDatabase();
+  for (const { threadId } of (await listMessages(device, id, MAX_COUNTED)).filter((one) => !isKeyChange(one))) {
+    const post = threadId && (await database.get("events", threadId))?.record;
+    if (!post || post.conversation !== ofFriends(device.did) || !mayAnswerIn(post, id, device.did)) return false;
+  }
+  return true;
 }
 
 async function listThread(device: MessageDevice, reading: Reading, id: string): Promise<EventRow[]> {

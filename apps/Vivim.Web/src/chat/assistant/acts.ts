@@ -1,5 +1,6 @@
 // Runs the assistant's approved acts with this browser's key: docs/spec/chat.md#tools. Each returns what the model is told.
 import { ofCircle, ofFriends } from "@vivim/client/internal/messages/events/conversation.ts";
+import { hasNoReaders } from "@vivim/client/internal/messages/history.ts";
 import { createCircle, sendMessage } from "@vivim/client/internal/messages/operations.ts";
 import type { Sent } from "@vivim/client/internal/messages/sending.ts";
 import { listMentions } from "@vivim/client/internal/posts/mentions.ts";
@@ -42,10 +43,10 @@ export async function createPost({
   }
   const conversation = visibility === "friends" ? ofFriends(requireSession().did) : ofCircle(circle);
   const files = pictures.map(({ file, mediaType }) => ({ file, mediaType, name: "picture", alt: "" }));
-  return describe(
-    await sendMessage(getMessageDevice(), conversation, { isPost: true, content: { text } }, files),
-    "post",
-  );
+  const sent = await sendMessage(getMessageDevice(), conversation, { isPost: true, content: { text } }, files);
+  if (await hasNoReaders(getMessageDevice(), sent.id))
+    return "Only you can read the post, since you have no friends here yet.";
+  return describe(sent, "post");
 }
 
 /** Publishes a reply to a public post. */

@@ -7,6 +7,8 @@ import { subscribe } from "../device/tabs.ts";
 import { nameDevice } from "../identity/device-names.ts";
 import { queryClient } from "../node/query-client.ts";
 import type { PendingEntry } from "../outbox/pending.ts";
+import { rereadPeople, rereadPosts } from "./on-screen.ts";
+import { pollWhileVisible } from "./polling.ts";
 
 /** A busy chain makes a block each second. Feeds look for new posts less often. */
 const FEED_CHECK_INTERVAL_MS = 3_000;
@@ -27,6 +29,7 @@ export function refreshAfter(action: PendingEntry["action"]): Promise<unknown> {
       return invalidate(["feed-head"], ["thread"], ["post", id], ...reposted.map((post) => ["post", post.id]));
     }
     case "editPost":
+    case "repost":
     case "react":
     case "unreact":
       return invalidate(["feed-head"], ["thread"], ["post", toHex(action.value.post)]);
@@ -67,6 +70,10 @@ export function startRefreshing(): void {
     void queryClient.refetchQueries({ type: "active", predicate: ({ state }) => state.status === "error" });
     void invalidate(["notifications", "unread"], ["graph"]);
   });
+
+  // The lists that name a post or a person load again only once that has gone or changed.
+  pollWhileVisible(async () => (await rereadPosts()) && invalidate(["notifications"]));
+  pollWhileVisible(async () => (await rereadPeople()) && invalidate(["notifications"], ["graph"], ["follows"]));
 
   let hasNewBlock = false;
   subscribe("block", () => {

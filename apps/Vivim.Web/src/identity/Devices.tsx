@@ -64,8 +64,8 @@ function DeviceRow({ device, canRevoke }: { device: Access["devices"][number]; c
     <li className="flex items-center gap-3 p-3">
       <MonitorSmartphone className="size-5 shrink-0 text-muted-foreground" />
       <div className="min-w-0 grow">
-        <p className="font-semibold">
-          {name} {device.isOwn && <Badge variant="success">This browser</Badge>}{" "}
+        <p className="font-semibold wrap-anywhere">
+          <bdi>{name}</bdi> {device.isOwn && <Badge variant="success">This browser</Badge>}{" "}
           {device.isExpired && <Badge variant="warning">Expired</Badge>}
         </p>
         <p className="text-sm text-muted-foreground">{device.permissions.map(formatPermission).join(", ")}</p>

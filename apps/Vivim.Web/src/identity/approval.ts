@@ -8,11 +8,13 @@ import { device, requireSession } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
 import { expectDevice } from "../keys/watch.ts";
 import { enqueue } from "../outbox/outbox.ts";
+import { cleanName } from "../text/plain.ts";
 import { APP_PERMISSIONS } from "./access.ts";
 import { nameDevice } from "./device-names.ts";
 import { readFragment } from "./links.ts";
 
 const MAX_DEVICES = 16;
+const MAX_NAME_LENGTH = 64;
 
 /** A request that the chain would take. */
 export type DeviceRequest = { publicKey: Uint8Array; consent: Uint8Array };
@@ -34,9 +36,9 @@ export function checkRequest(text: string, devices: DeviceRecord[]): DeviceReque
 
 /** Puts the new device into the outbox. */
 export async function approveDevice({ publicKey, consent }: DeviceRequest, typedName: string): Promise<void> {
-  const name = typedName.trim().replace(/\s+/g, "-");
-  if (!/^[\w.-]{1,32}$/.test(name)) {
-    throw new Error("A device name has 1 to 32 characters: A to Z, digits, hyphens, dots or underscores.");
+  const name = cleanName(typedName);
+  if (!name || [...name].length > MAX_NAME_LENGTH) {
+    throw new Error(`A device name has 1 to ${MAX_NAME_LENGTH} characters.`);
   }
   const entry = { key: didKey(publicKey), name: "device", purpose: MESSAGES_PURPOSE, permissions: APP_PERMISSIONS };
   await Promise.all([expectDevice(entry.key), nameDevice(entry.key, name)]);

@@ -1,6 +1,7 @@
 // What the user calls their devices. The chain has only neutral names, and the operator keeps these as preferences.
 import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import { social } from "../node/clients.ts";
+import { neutralizeBidi } from "../text/plain.ts";
 
 /** Sets a device's name, or removes it if that is empty. A device works without its name, so a failure prevents nothing. */
 export async function nameDevice(key: string, name: string): Promise<void> {
@@ -14,5 +15,5 @@ export async function withNames<T extends { key: string; name: string }>(devices
   const names = new Map(
     preferences.filter(({ kind }) => kind === PreferenceKind.DEVICE_NAME).map(({ name, value }) => [name, value]),
   );
-  return devices.map((device) => ({ ...device, name: names.get(device.key) ?? device.name }));
+  return devices.map((device) => ({ ...device, name: neutralizeBidi(names.get(device.key) ?? device.name) }));
 }

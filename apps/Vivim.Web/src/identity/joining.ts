@@ -23,7 +23,7 @@ export async function registerAccount(account: Joining): Promise<void> {
   const registration = createRegistration(key, recoveryKey);
   await beginSession({ did, key, isConfirmed: false }, [
     createEntry("Create your account", registration.signingKey, { case: "registerIdentity", value: registration }),
-    createEntry("Set your name", did, { case: "setProfile", value: {} }, { text: name, attachments: [] }),
+    createEntry("Set your name", did, { case: "setProfile", value: {} }, { name, text: "", attachments: [] }),
   ]);
 }
 

@@ -6,6 +6,7 @@ import { enqueue } from "../outbox/outbox.ts";
 import { useAct } from "../ui/act.ts";
 import { Button } from "../ui/button.tsx";
 import { ignoreRepeatClicks } from "../ui/clicks.ts";
+import { LoadingLabel } from "../ui/skeleton.tsx";
 import { toastError } from "../ui/toast.tsx";
 import { formatPerson } from "./known-names.ts";
 import type { Person } from "./queries.ts";
@@ -30,8 +31,8 @@ export function FollowButton({ person }: { person: Person }): ReactNode {
       disabled={isFollowing === undefined}
       onClick={ignoreRepeatClicks(withAccount(() => toggle.mutate()))}
     >
-      {isFollowing ? <Check /> : <Plus />}
-      {isFollowing ? "Following" : "Follow"}
+      {isFollowing ? <Check /> : <Plus className={isFollowing === undefined ? "invisible" : undefined} />}
+      {isFollowing === undefined ? <LoadingLabel>Follow</LoadingLabel> : isFollowing ? "Following" : "Follow"}
     </Button>
   );
 }

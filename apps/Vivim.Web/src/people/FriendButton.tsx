@@ -7,6 +7,7 @@ import { useAct } from "../ui/act.ts";
 import { Button } from "../ui/button.tsx";
 import { ignoreRepeatClicks } from "../ui/clicks.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
+import { LoadingLabel } from "../ui/skeleton.tsx";
 import { toastError } from "../ui/toast.tsx";
 import { changeFriendship, useFriendship } from "./friendships.ts";
 import { formatPerson } from "./known-names.ts";
@@ -37,7 +38,8 @@ export function FriendButton({ person }: { person: Person }): ReactNode {
     outgoing: { label: "Cancel request", onClick: withdraw },
     incoming: { label: "Accept request", onClick: accept },
     friends: { label: "Friends", onClick: () => setEnding(true) },
-  }[status ?? "none"];
+    unknown: { label: <LoadingLabel>Add friend</LoadingLabel>, onClick: () => undefined },
+  }[status ?? ("unknown" as const)];
 
   return (
     <div className="flex gap-2">

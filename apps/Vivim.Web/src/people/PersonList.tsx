@@ -22,7 +22,7 @@ function PersonRow({ did, isCompact, areStrangers, renderAction }: RowOptions & 
   const { data: profile } = useProfile(did);
   const person = profile ?? { did, name: "" };
   return (
-    <li className={isCompact ? "py-2" : "border-b px-4 py-3"}>
+    <li data-person={did} className={isCompact ? "py-2" : "border-b px-4 py-3"}>
       <div className="flex flex-wrap items-center justify-end gap-x-3 gap-y-2">
         <AvatarLink did={did} className={isCompact ? "size-9" : undefined} />
         <div className="flex w-32 grow">

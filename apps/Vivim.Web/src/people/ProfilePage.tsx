@@ -3,12 +3,14 @@ import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { stateKey } from "@vivim/client/internal/protocol/records.ts";
 import type { PersonProfile } from "@vivim/client/protos/people_pb.js";
 import { FeedKind } from "@vivim/client/protos/social_pb.js";
-import { Coins, Copy, Ellipsis, EyeOff, Feather, UserRoundX } from "lucide-react";
+import { Coins, Copy, Ellipsis, EyeOff, Feather, Search, UserRoundX } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { Link } from "wouter";
+import { navigate } from "wouter/use-browser-location";
 import { Page } from "../app/Page.tsx";
 import { getChatHref } from "../chat/address.ts";
 import { device, getViewer } from "../device/device.ts";
+import BlockDialog from "../moderation/BlockDialog.tsx";
 import { LabelsLink } from "../moderation/LabelsLink.tsx";
 import { ModerationItems } from "../moderation/ModerationItems.tsx";
 import { ReportDialog } from "../moderation/ReportDialog.tsx";
@@ -19,6 +21,7 @@ import { getMinHeight } from "../node/height.ts";
 import { identities } from "../node/identities.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { Feed } from "../posts/Feed.tsx";
+import { getSearchHref, joinAuthor } from "../search/query.ts";
 import { RichText } from "../text/RichText.tsx";
 import { formatCount } from "../text/format.ts";
 import { formatName } from "../text/plain.ts";
@@ -28,6 +31,7 @@ import { Button } from "../ui/button.tsx";
 import { copyText } from "../ui/clipboard.ts";
 import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
 import { EmptyState, QueryFallback } from "../ui/list.tsx";
+import { AgentBadge } from "./AgentBadge.tsx";
 import { Avatar, getHue } from "./Avatar.tsx";
 import { Domain } from "./Domain.tsx";
 import { EditProfileDialog } from "./EditProfileDialog.tsx";
@@ -35,7 +39,7 @@ import { FollowButton } from "./FollowButton.tsx";
 import { FriendButton } from "./FriendButton.tsx";
 import { formatPerson } from "./known-names.ts";
 import { useProfile } from "./queries.ts";
-import { proveFollow } from "./relations.ts";
+import { proveFollow, useQuietlyBlockedFollowers } from "./relations.ts";
 import { useScore, useVerifiedDomain } from "./trust.ts";
 
 const TransferDialog = lazy(() => import("../govern/TransferDialog.tsx").catch(throwLoadError));
@@ -99,9 +103,11 @@ async function isNewcomer(did: string): Promise<boolean> {
 function Header({ profile, account }: { profile: PersonProfile; account: AccountFacts | undefined }): ReactNode {
   const { did } = profile;
   const hasDomain = useVerifiedDomain(did) !== undefined;
+  const isBlocked = useHiddenPeople().data?.block.includes(did);
+  const followers = Math.max(0, (account?.followers ?? 0) - useQuietlyBlockedFollowers(did));
   const hue = getHue(did);
   return (
-    <section aria-label="About" className="border-b">
+    <section aria-label="About" data-person={did} className="border-b">
       <div
         className="h-28 sm:h-36 dark:opacity-70"
         style={{ background: `linear-gradient(120deg, oklch(0.66 0.12 ${hue}), oklch(0.82 0.1 ${hue + 70}))` }}
@@ -129,9 +135,10 @@ function Header({ profile, account }: { profile: PersonProfile; account: Account
         <div>
           <h2 className="overflow-hidden text-2xl font-extrabold tracking-tight">
             <bdi>{formatName(profile.name)}</bdi>
+{profile.isAgent && <AgentBadge />}
           </h2>
           {!hasDomain && <p className="text-xs break-all text-muted-foreground select-all">{did}</p>}
-          {account?.followsViewer && (
+          {account?.followsViewer && !isBlocked && (
             <Badge variant="secondary" className="mt-2">
               Follows you
             </Badge>
@@ -142,8 +149,8 @@ function Header({ profile, account }: { profile: PersonProfile; account: Account
         {profile.isMissing && <Alert>This node has not received the text of this profile yet.</Alert>}
         <div className="flex flex-wrap gap-x-4 text-muted-foreground [&_a]:hover:underline [&_b]:font-semibold [&_b]:text-foreground">
           <Link href={`/profile/${did}/followers`}>
-            <b>{account ? formatCount(account.followers) : "–"}</b>{" "}
-            {account?.followers === 1 ? "follower" : "followers"}
+            <b>{account ? formatCount(followers) : "–"}</b>{" "}
+            {followers === 1 ? "follower" : "followers"}
           </Link>
           <Link href={`/profile/${did}/following`}>
             <b>{account ? formatCount(account.following) : "–"}</b> following
@@ -181,7 +188,7 @@ function EditButton({ profile }: { profile: PersonProfile }): ReactNode {
 }
 
 function ProfileMenu({ profile }: { profile: PersonProfile }): ReactNode {
-  const [dialog, setDialog] = useState<"report" | "transfer">();
+  const [dialog, setDialog] = useState<"block" | "report" | "transfer">();
   const close = () => setDialog(undefined);
   return (
     <>
@@ -196,14 +203,19 @@ function ProfileMenu({ profile }: { profile: PersonProfile }): ReactNode {
           <Copy />
           Copy DID
         </DropdownMenuItem>
+        <DropdownMenuItem onSelect={() => navigate(getSearchHref(joinAuthor(profile.did, "")))}>
+          <Search />
+          Search these posts
+        </DropdownMenuItem>
         {getViewer() && profile.did !== getViewer() && (
           <DropdownMenuItem onSelect={() => setDialog("transfer")}>
             <Coins />
             Send tokens
           </DropdownMenuItem>
         )}
-        <ModerationItems person={profile} reportLabel="Report account" onReport={() => setDialog("report")} />
+        <ModerationItems person={profile} reportLabel="Report account" onBlock={() => setDialog("block")} onReport={() => setDialog("report")} />
       </DropdownMenu>
+      {dialog === "block" && <BlockDialog did={profile.did} onClose={close} />}
       {dialog === "report" && <ReportDialog title="Report account" target={profile.did} onClose={close} />}
       <Suspense>{dialog === "transfer" && <TransferDialog recipient={profile.did} onClose={close} />}</Suspense>
     </>

@@ -43,7 +43,7 @@ export function cacheProfiles(profiles: PersonProfile[]): void {
 }
 
 /** The node gives a deleted account no name. */
-function nameIfDeleted(profile: PersonProfile): PersonProfile {
+export function nameIfDeleted(profile: PersonProfile): PersonProfile {
   return profile.isDeleted ? { ...profile, name: DELETED_NAME } : profile;
 }
 

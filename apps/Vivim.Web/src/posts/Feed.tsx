@@ -4,6 +4,7 @@ import { ArrowUp } from "lucide-react";
 import { lazy, type ReactNode, Suspense } from "react";
 import { showPageStart } from "../app/navigation.ts";
 import { getViewer } from "../device/device.ts";
+import { useIsReadingPrivate } from "../messages/summary.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Button } from "../ui/button.tsx";
 import { LoadMore, QueryFallback } from "../ui/list.tsx";
@@ -20,8 +21,9 @@ type Props = { kind: FeedKind; subject?: string; empty: ReactNode };
 export function Feed({ kind, subject = "", empty }: Props): ReactNode {
   const { query, posts, newer, showNewer } = useFeed(kind, subject);
   const rows = useMergedRows(kind, subject, posts, query.data !== undefined && !query.hasNextPage);
+  const isReadingPrivate = useIsReadingPrivate();
   const unsent = usePendingPosts(posts);
-  const hasOwnPosts = kind === FeedKind.PROFILE ? subject === getViewer() : kind !== FeedKind.SEARCH;
+  const hasOwnPosts = kind === FeedKind.PROFILE ? subject === getViewer() : kind === FeedKind.HOME || kind === FeedKind.PUBLIC;
   const pending = hasOwnPosts ? unsent.toReversed() : [];
   const newAuthors = [...new Set(newer.map(({ author }) => author))].slice(0, 3);
 
@@ -52,7 +54,7 @@ export function Feed({ kind, subject = "", empty }: Props): ReactNode {
         <Suspense key={id}>{isPrivate ? <PrivatePost id={id} /> : <Post id={id} />}</Suspense>
       ))}
       {!query.data && <QueryFallback query={query} />}
-      {query.data && !query.hasNextPage && rows.length + pending.length === 0 && empty}
+      {query.data && !query.hasNextPage && rows.length + pending.length === 0 && !isReadingPrivate && empty}
       <LoadMore query={query} />
     </div>
   );

@@ -27,7 +27,7 @@ export const Post = memo(function Post({ id, variant = "feed" }: { id: string; v
   const post = query.data;
   if (post === undefined) return <QueryFallback query={query} rows={1} />;
   const changes = post && applyPending(post, entries);
-  if (post?.isRepost && variant === "feed") return !changes?.isDeleted && <Repost post={post} />;
+  if (post?.isRepost && variant === "feed") return post.original && !changes?.isDeleted && <Repost post={post} originalId={post.original.id} />;
   if (post && changes && !changes.isDeleted) return <PostCard post={post} changes={changes} variant={variant} />;
   return (
     variant !== "feed" && (
@@ -37,18 +37,19 @@ export const Post = memo(function Post({ id, variant = "feed" }: { id: string; v
 });
 
 /** The original, below the name of who has reposted it. It leaves the feed with the original. */
-function Repost({ post }: { post: FeedPost }): ReactNode {
+function Repost({ post, originalId }: { post: FeedPost; originalId: string }): ReactNode {
   const verification = useVerification(post);
-  const query = usePost(post.quote);
+  // The original came with the repost. It is read from the cache, where a reaction or an edit changes it.
+  const query = usePost(originalId);
   const entries = usePendingEntries();
   const original = query.data;
   if (original === undefined) return <QueryFallback query={query} rows={1} />;
   const changes = original && applyPending(original, entries);
   if (!original || !changes || changes.isDeleted || verification.state === "wrong") return null;
   return (
-    <div>
+    <div data-post={post.id}>
       <Remark icon={<Repeat2 />} className="-mb-2 whitespace-nowrap ps-11 pe-4 pt-2">
-        Reposted by <NameLink did={post.author} name={post.authorName} />
+        Reposted by <NameLink did={post.author} name={post.authorName} isAgent={post.authorIsAgent} />
       </Remark>
       <PostCard post={original} changes={changes} variant="feed" />
     </div>
@@ -106,7 +107,7 @@ function PostCard({
 
   if (variant === "selected") {
     return (
-      <article aria-current className="border-b px-4 pt-3 pb-1.5">
+      <article aria-current data-post={post.id} className="border-b px-4 pt-3 pb-1.5">
         <div className="mb-3 flex items-center gap-3">
           <AvatarLink did={post.author} />
           <div className="flex min-w-0 flex-wrap items-baseline-last gap-x-1">
@@ -128,6 +129,7 @@ function PostCard({
   }
   return (
     <article
+      data-post={post.id}
       onClick={(event) => openThread(event, post.id)}
       className={cn("flex cursor-pointer gap-3 px-4 pt-3 pb-1.5 hover:bg-muted/40", variant === "feed" && "border-b")}
     >

@@ -15,13 +15,14 @@ export function QuotedPost({ id }: { id: string }): ReactNode {
   if (post === undefined) return error ? <ErrorAlert error={error} /> : <Skeleton className="h-20 rounded-xl" />;
   if (!post || post.isDeleted)
     return <p className="rounded-xl border p-3 text-sm text-muted-foreground">{describeAbsence(post)}</p>;
-  return <Quote post={post} />;
+  return <Quote post={post.original ?? post} />;
 }
 
 function Quote({ post }: { post: FeedPost }): ReactNode {
   const verification = useVerification(post);
   return (
     <blockquote
+      data-post={post.id}
       onClick={(event) => openThread(event, post.id)}
       className="cursor-pointer rounded-xl border p-3 hover:border-input"
     >

@@ -1,7 +1,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { Bookmark as BookmarkIcon } from "lucide-react";
-import { type ReactNode, useEffect, useState } from "react";
+import { type ReactNode, useState } from "react";
 import { Page } from "../app/Page.tsx";
+import { queryClient } from "../node/query-client.ts";
 import { Post } from "../posts/Post.tsx";
 import { describeAbsence } from "../posts/PostParts.tsx";
 import { usePost } from "../posts/queries.ts";
@@ -10,18 +11,21 @@ import { EmptyState, QueryFallback } from "../ui/list.tsx";
 import { requestSync } from "./background.ts";
 import { type Bookmark, listBookmarks } from "./bookmarks.ts";
 import { changeBookmark } from "./change-bookmark.ts";
+import { readStatus } from "./replica.ts";
 
+const KEY = ["replica", "bookmarks"];
 const PAGE_SIZE = 20;
 
 /** The user's bookmarks from all devices, the latest first. */
 export default function BookmarksPage(): ReactNode {
-  const query = useQuery({ queryKey: ["replica", "bookmarks"], queryFn: listBookmarks });
+  const query = useQuery({ queryKey: KEY, queryFn: listBookmarks });
   const [limit, setLimit] = useState(PAGE_SIZE);
-  useEffect(() => void requestSync(), []);
-  const bookmarks = query.data;
+  const sync = useQuery({ queryKey: ["bookmarks-sync"], queryFn: synchronize, gcTime: 0, retry: false });
+  // Other devices may have bookmarks that this browser has yet to learn of.
+  const bookmarks = query.data?.length || sync.isSuccess ? query.data : undefined;
   return (
     <Page title="Bookmarks">
-      {!bookmarks && <QueryFallback query={query} />}
+      {!bookmarks && <QueryFallback query={query.data ? sync : query} />}
       {bookmarks?.length === 0 && (
         <EmptyState icon={BookmarkIcon} title="No bookmarks yet">
           Choose “Bookmark” in a post's menu. Only your devices know which posts you keep.
@@ -39,6 +43,15 @@ export default function BookmarksPage(): ReactNode {
       )}
     </Page>
   );
+}
+
+/** Fails if this browser has never been in sync, since its empty list then says nothing. */
+async function synchronize(): Promise<null> {
+  await requestSync();
+  const { syncedMs, failure } = await readStatus();
+  if (failure && syncedMs === undefined) throw new Error(failure);
+  queryClient.setQueryData(KEY, await listBookmarks());
+  return null;
 }
 
 /** A deleted or hidden post has no menu, so its row has a button. */

@@ -1,6 +1,6 @@
 // The public API. client.api.md records it, and a release may only add to it.
 export { Account } from "./api/account.ts";
-export type { AccountOptions, LinkOptions, OpenOptions, PostOptions, RecoverOptions } from "./api/account.ts";
+export type { AccountOptions, LinkOptions, OpenOptions, RecoverOptions } from "./api/account.ts";
 export { Client } from "./api/client.ts";
 export type {
   ConnectOptions,
@@ -11,6 +11,7 @@ export type {
   PageQuery,
   ProofQuery,
 } from "./api/client.ts";
+export type { PostOptions, ProfileInput } from "./api/content.ts";
 export { type ClientReason, type ErrorDetails, type Reason, VivimError } from "./api/errors.ts";
 export type { FileInput } from "./api/inputs.ts";
 export type { ConversationSummary, HistoryQuery, InboxOptions, Messages, Reply, SendOptions } from "./api/messages.ts";
@@ -26,6 +27,7 @@ export type { Fact } from "./node/prover.ts";
 export type { EventFilter } from "./node/streams.ts";
 export type { UploadProgress } from "./node/upload.ts";
 export type { PostVerification } from "./posts/verification.ts";
+export type { LinkCard } from "./protocol/document.ts";
 export type { Basis, Facts, MinedBasis, SignedBasis } from "./protocol/proof.ts";
 export type { ReceiptFact } from "./protocol/receipt.ts";
 export { type Cursor, type PostRecord, type Revision, stateKey } from "./protocol/records.ts";

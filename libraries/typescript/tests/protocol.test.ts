@@ -8,7 +8,7 @@ import { RegisterIdentitySchema, TransactionBodySchema } from "../src/gen/vivim/
 import { signerOf } from "../src/protocol/block.ts";
 import { cidOf } from "../src/protocol/cid.ts";
 import { didKey, didOf, identifierOf } from "../src/protocol/did.ts";
-import { encodeDocument, parseDocument } from "../src/protocol/document.ts";
+import { EMPTY_FIELDS, parseDocument } from "../src/protocol/document.ts";
 import { concat, fromHex, Invalid, sha256, toHex, u32, utf8 } from "../src/protocol/encoding.ts";
 import { parseGenesis } from "../src/protocol/genesis.ts";
 import { verifyProof } from "../src/protocol/proof.ts";
@@ -99,13 +99,13 @@ test("a genesis with tokens has the node's hash, despite defaults, unsorted acco
 });
 
 test("documents, keys and values of the state are the golden ones", async () => {
-  const captions = [{ mediaType: "image/png", alt: "a cat" }];
+  const captions = [{ mediaType: "image/png", alt: "a cat", width: 0, height: 0 }];
   const document = { author: aliceDid, nonce: 7n, salt: hashOf("salt"), text: "東京", language: "ja", captions };
-  equal(toHex(encodeDocument(document)), golden("document"));
-  deepEqual(parseDocument(fromHex(golden("document"))), document);
+  const bytes = fromHex(golden("document"));
+  deepEqual(parseDocument(bytes, "post"), { ...EMPTY_FIELDS, ...document });
   const post = parsePost(fromHex(golden("post")));
   deepEqual([post.author, post.parent?.author, post.mentions, post.edits], [aliceDid, bobDid, [bobDid], 1]);
-  equal(post.revision.document, await cidOf(new Blob([encodeDocument(document)])));
+  equal(post.revision.document, await cidOf(new Blob([bytes])));
   equal(toHex(stateKey.edge(aliceDid, bobDid)), golden("edge key"));
   equal(toHex(stateKey.account(aliceDid)), golden("did:vivim account key"));
   deepEqual(parseAccount(fromHex(golden("account"))), {

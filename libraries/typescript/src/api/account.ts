@@ -2,7 +2,7 @@
 import { openStorage } from "#storage";
 import { createClient } from "@connectrpc/connect";
 import { Residents } from "../gen/vivim/v1/residents_pb.js";
-import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { FeedKind, Social } from "../gen/vivim/v1/social_pb.js";
 import { createRegistration } from "../keys/registration.ts";
 import { MessageDevice, type RefusedEntry } from "../messages/device.ts";
 import { reasonOf } from "../messages/failures.ts";
@@ -13,18 +13,18 @@ import { isRetryable } from "../node/errors.ts";
 import { Prover } from "../node/prover.ts";
 import { upload } from "../node/upload.ts";
 import type { UploadProgress } from "../node/upload.ts";
-import { listMentions } from "../posts/mentions.ts";
+import { addCard, fetchCard, findFirstLink } from "../posts/link-card.ts";
 import { cidOf } from "../protocol/cid.ts";
 import { didKey } from "../protocol/did.ts";
-import { MAX_ALT_BYTES, MAX_ATTACHMENTS, MAX_TEXT_BYTES } from "../protocol/document.ts";
-import { fromHex, Invalid, utf8 } from "../protocol/encoding.ts";
+import { fromHex, Invalid } from "../protocol/encoding.ts";
 import type { Key } from "../protocol/signing.ts";
 import { type Action, type Content, createEntry } from "../transactions/entry.ts";
 import { type AccountRecord, AccountStore, restoreKey } from "./account-store.ts";
 import { parseInvitation, requireDid, requireNodeUrl, requirePostId } from "./arguments.ts";
 import { Client, type ConnectOptions, type FeedPage, type PageQuery, requireGenesis } from "./client.ts";
+import { createPostContent, createProfileContent, type PostOptions, type ProfileInput } from "./content.ts";
 import { guard, requireArgument, VivimError } from "./errors.ts";
-import { type FileInput, normalizeText, readAttachments, readFileInput } from "./inputs.ts";
+import { type FileInput, readFileInput } from "./inputs.ts";
 import { watchJournal } from "./journal-watch.ts";
 import { Messages } from "./messages.ts";
 import { type Receipt, Sender } from "./sender.ts";
@@ -50,6 +50,8 @@ export type AccountOptions = ConnectOptions & {
 export type OpenOptions = AccountOptions & {
   /** What its profile says. */
   name?: string;
+  /** Whether its profile says that it is an AI agent's. It needs `name`. */
+  isAgent?: boolean;
   /**
    * Gets its recovery code before the registration, and must store it away from the folder, which never holds it.
    * If it fails, nothing is registered, and the next call brings another code.
@@ -67,9 +69,6 @@ export type LinkOptions = AccountOptions & {
   onRequest: (request: DeviceRequest) => void;
   signal?: AbortSignal;
 };
-
-/** `replyTo` and `quote` are ids of posts. `language` is a BCP 47 tag. */
-export type PostOptions = { files?: FileInput[]; replyTo?: string; quote?: string; language?: string };
 
 /** An account with a durable store. An action returns once a proof shows it in the chain. Calls throw `VivimError`. */
 export class Account {
@@ -147,18 +146,30 @@ export class Account {
     return this.#run(() => this.#update({ recoveryCode: undefined }));
   }
 
-  /** Publishes a post. Each DID in its text is a mention. */
-  post(text: string, { files = [], replyTo, quote, language }: PostOptions = {}): Promise<Receipt> {
+  /** Publishes a post. Each DID in its text is a mention. A quote with nothing of its own is a repost. */
+  post(text: string, options: PostOptions = {}): Promise<Receipt> {
     return this.#run(async () => {
-      const content = await createContent(text, files, language);
-      requireArgument(content.text.trim() || files.length > 0 || quote, "A post needs a text, a file or a quote.");
+      const { replyTo, quote, card } = options;
+      const content = await createPostContent(text, options);
+      const { attachments, warning, tags, mentions } = content;
+      const hasBody = content.text.trim() || attachments.length > 0;
+      requireArgument(hasBody || quote, "A post needs a text, a file or a quote.");
+      if (quote && !(hasBody || replyTo || warning || card || tags?.length || mentions?.length))
+        return this.repost(quote);
       const value = {
-        mentions: listMentions(content.text),
+        mentions,
         replyTo: replyTo ? fromHex(requirePostId(replyTo)) : undefined,
         quote: quote ? fromHex(requirePostId(quote)) : undefined,
       };
-      return this.#send({ case: "post", value }, content);
+      const link = card === undefined && findFirstLink(content.text);
+      const made = link && (await fetchCard(createClient(Social, this.client.transport), link));
+      return this.#send({ case: "post", value }, made ? addCard(content, made) : content);
     });
+  }
+
+  /** Passes a post on to the account's followers. `deletePost` with the receipt's id takes that back. */
+  async repost(id: string): Promise<Receipt> {
+    return this.submit({ case: "repost", value: { post: fromHex(requirePostId(id)) } });
   }
 
   /** Deletes one of the account's posts. */
@@ -181,10 +192,10 @@ export class Account {
     return this.submit({ case: "unfollow", value: { followee: requireDid(did) } });
   }
 
-  /** Replaces the profile. The text's first line is the name, and the rest describes the account. */
-  setProfile(text: string, avatar?: FileInput): Promise<Receipt> {
+  /** Replaces the profile. Of a plain text, the first line is the name, and the rest describes the account. */
+  setProfile(profile: ProfileInput | string, avatar?: FileInput): Promise<Receipt> {
     return this.#run(async () => {
-      const content = await createContent(text, avatar ? [avatar] : []);
+      const content = await createProfileContent(profile, avatar);
       return this.#send({ case: "setProfile", value: {} }, content);
     });
   }
@@ -251,7 +262,7 @@ export class Account {
   }
 
   /** Each step can be repeated, so a crash or a refusal leaves an account that the next call completes. */
-  async #prepare({ name, invitation }: OpenOptions): Promise<void> {
+  async #prepare({ name, isAgent, invitation }: OpenOptions): Promise<void> {
     const { prover, key } = this.#device;
     const { recoveryKey } = this.#record;
     if (recoveryKey && !(await prover.proveKeys(this.did)).signingKey) await this.#register(recoveryKey);
@@ -262,7 +273,7 @@ export class Account {
     }
     if (invitation)
       await createClient(Residents, this.client.transport).moveIn({ invitation: parseInvitation(invitation) });
-    if (recoveryKey && name) await this.setProfile(name);
+    if (recoveryKey && name) await this.setProfile(isAgent ? { name, isAgent } : name);
     if (!device || usesMessages(device)) await sync(this.#device, "if-missing");
     await this.#update({ recoveryKey: undefined, isReady: true });
   }
@@ -308,22 +319,4 @@ async function checkChain({ endpoint, genesis }: Prover): Promise<void> {
   if (!status || status.genesisHash === genesis.hash) return;
   const message = `The folder is of the genesis ${genesis.hash}, but the node runs ${status.genesisHash}.`;
   throw new VivimError("OTHER_CHAIN", message);
-}
-
-async function createContent(typed: string, inputs: FileInput[], language = ""): Promise<Content> {
-  const text = normalizeText(typed);
-  const files = await readAttachments(inputs);
-  requireArgument(utf8(text).length <= MAX_TEXT_BYTES, `A text has at most ${MAX_TEXT_BYTES} bytes.`);
-  requireArgument(files.length <= MAX_ATTACHMENTS, `A post has at most ${MAX_ATTACHMENTS} files.`);
-  requireArgument(/^[a-zA-Z0-9-]{0,35}$/.test(language), `"${language}" is not a language tag, such as pt-BR.`);
-  const attachments: Content["attachments"] = [];
-  for (const { file, mediaType, alt } of files) {
-    requireArgument(utf8(alt).length <= MAX_ALT_BYTES, `An alt text has at most ${MAX_ALT_BYTES} bytes.`);
-    requireArgument(
-      /^[\w.+-]{1,30}\/[\w.+-]+$/.test(mediaType) && mediaType.length <= 100,
-      `"${mediaType}" is not a media type.`,
-    );
-    attachments.push({ file, mediaType, alt, cid: await cidOf(file) });
-  }
-  return { text, language, attachments };
 }

@@ -27,8 +27,10 @@ export type FeedQuery = PageQuery & {
   author?: string;
   /** The id of any post of a thread. */
   thread?: string;
-  /** Words that a post must all have. */
+  /** Words that a post must all have. "#name" asks for a hashtag, and "from:" with a DID for an author. */
   search?: string;
+  /** A hashtag, with or without its "#". */
+  tag?: string;
 };
 
 /** `pageToken` is the last page's `nextPageToken`. A page has at most 50 posts. */
@@ -89,11 +91,12 @@ export class Client {
   }
 
   /** Lists one page of posts, the newest first. A thread begins with its oldest. */
-  async listPosts({ author, thread, search, ...page }: FeedQuery = {}): Promise<FeedPage> {
-    const choices = [author, thread, search].filter((choice) => choice !== undefined);
-    requireArgument(choices.length <= 1, "A feed has only one of author, thread and search.");
+  async listPosts({ author, thread, search, tag, ...page }: FeedQuery = {}): Promise<FeedPage> {
+    const choices = [author, thread, search, tag].filter((choice) => choice !== undefined);
+    requireArgument(choices.length <= 1, "A feed has only one of author, thread, search and tag.");
     if (author !== undefined) return this.listFeed(FeedKind.PROFILE, requireDid(author), page);
     if (thread !== undefined) return this.listFeed(FeedKind.THREAD, requirePostId(thread), page);
+    if (tag !== undefined) return this.listFeed(FeedKind.TAG, tag, page);
     return search === undefined
       ? this.listFeed(FeedKind.PUBLIC, "", page)
       : this.listFeed(FeedKind.SEARCH, search, page);
@@ -119,7 +122,8 @@ export class Client {
   }
 
   /**
-   * Proves a post's author, time, text, attachments and place in its thread, but not its author's name or its counts.
+   * Proves a post's author, time, document, attachments and place in its thread, and the same of a repost's original.
+   * It does not prove the author's name or the counts.
    * Calls that are made together share one proof. A forged post throws UNEXPECTED_ANSWER.
    */
   verifyPost(post: FeedPost): Promise<PostVerification> {

@@ -15,6 +15,9 @@ export type FileInput = {
   name?: string;
   /** Describes a picture to those who cannot see it. */
   alt?: string;
+  /** The size in pixels of a post's picture or video, as it is shown. Readers keep that room while it loads. */
+  width?: number;
+  height?: number;
   /** Sends the file unchanged, with where and when it was taken. */
   keepMetadata?: boolean;
 };

@@ -36,6 +36,12 @@ export function getOldestCursor(error: unknown): string | undefined {
   return info?.reason === "CURSOR_TOO_OLD" ? `${info.metadata.oldestHeight}:0` : undefined;
 }
 
+/** The original's id, if the node has refused an action for naming a repost. */
+export function getOriginal(error: unknown): string | undefined {
+  const info = error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0] : undefined;
+  return info?.reason === "POST_IS_REPOST" ? info.metadata.post : undefined;
+}
+
 /** Whether the same call may succeed later. */
 export function isRetryable(error: unknown): boolean {
   if (!(error instanceof ConnectError) || isEncodingError(error)) return false;

@@ -3,11 +3,12 @@ import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { parseCursor } from "../node/cursor.ts";
 import type { Prover } from "../node/prover.ts";
 import { cidOf } from "../protocol/cid.ts";
-import { encodeDocument, parseDocument } from "../protocol/document.ts";
+import { type DocumentFields, EMPTY_FIELDS, encodeDocument, NO_DOCUMENT, parseDocument } from "../protocol/document.ts";
 import { ensure } from "../protocol/encoding.ts";
 import type { Genesis } from "../protocol/genesis.ts";
 import type { Basis } from "../protocol/proof.ts";
 import { parsePost, type PostRecord, stateKey } from "../protocol/records.ts";
+import { passesOn } from "../transactions/reposts.ts";
 
 /**
  * What a proof says of a post. `stale` is as `verified`, but by a proof that is old enough to predate an edit or a
@@ -25,7 +26,7 @@ export function isPostId(text: string): boolean {
   return /^[0-9a-f]{64}$/.test(text);
 }
 
-/** Throws Invalid if the chain contradicts the post. */
+/** Throws Invalid if the chain contradicts the post, or the original of a repost. */
 export async function verifyPost(prover: Prover, post: FeedPost): Promise<PostVerification> {
   ensure(isPostId(post.id), "the post's id is malformed");
   const { value, basis } = await prover.prove(stateKey.post(post.id), parseCursor(post.cursor).height);
@@ -39,9 +40,22 @@ export async function verifyPost(prover: Prover, post: FeedPost): Promise<PostVe
   if (record.edits !== post.edits || record.isDeleted !== post.isDeleted) return { state: "other-revision" };
   ensure((record.quote?.id ?? "") === post.quote, "the post quotes another post");
   ensure(areEqual(record.mentions.toSorted(), post.mentions.toSorted()), "the post mentions other people");
+  ensure(!post.isRepost || couldBeRepost(post, record), "the post is no repost");
+  const original = post.original && (await verifyOriginal(prover, post, post.original));
   if (post.missing) return { state: "no-text" };
   await verifyContent(post, record);
+  if (original?.state === "other-revision" || original?.state === "no-text") return original;
   return { state: isStale(prover.genesis, basis) ? "stale" : "verified", record, basis };
+}
+
+function couldBeRepost({ text, contentWarning, card, attachments }: FeedPost, { quote, parent, edits }: PostRecord) {
+  return quote && !parent && edits === 0 && !text && !contentWarning && !card && attachments.length === 0;
+}
+
+async function verifyOriginal(prover: Prover, repost: FeedPost, original: FeedPost): Promise<PostVerification> {
+  const isPassedOn = async () => original.id === repost.quote || passesOn(prover, repost.id, original.id);
+  ensure(repost.isRepost && (await isPassedOn()), "the post reposts another post");
+  return verifyPost(prover, original);
 }
 
 /** A mined block is already old when it becomes final. The gaps are random, so this allows thrice the mean. */
@@ -50,15 +64,30 @@ function isStale({ work }: Genesis, { timeMs }: Basis): boolean {
   return Date.now() - Number(timeMs) > MAX_PROOF_AGE_MS + 3 * (finalityDepth + 1) * intervalMs;
 }
 
-/** Rebuilds the document from the feed. Fetching it could tell the author's operator who is reading. */
+/** Takes the document from the feed, or rebuilds it. Fetching it could tell the author's operator who is reading. */
 async function verifyContent(post: FeedPost, { author, revision }: PostRecord): Promise<void> {
-  const { salt, text, language, attachments } = post;
+  const { salt, text, language, contentWarning: warning, tags, mentions, card, attachments } = post;
   const cids = attachments.map(({ cid }) => cid);
   ensure(areEqual(cids, revision.attachments), "the post has other attachments");
-  const bytes = encodeDocument({ author, nonce: revision.nonce, salt, text, language, captions: attachments });
-  ensure((await cidOf(new Blob([bytes]))) === revision.document, "the author wrote another text");
-  // A salt of another length, or a text beyond its limit, could shift the same bytes into other fields.
-  ensure(salt.length === 32 && parseDocument(bytes).text === text, "the post's document is malformed");
+  const claimed = { ...EMPTY_FIELDS, text, language, warning, tags, mentions, card, captions: attachments };
+  let signed = EMPTY_FIELDS;
+  if (revision.document !== NO_DOCUMENT) {
+    const { nonce } = revision;
+    const bytes =
+      post.document.length > 0 ? post.document.slice() : encodeDocument({ ...claimed, author, nonce, salt });
+    ensure((await cidOf(new Blob([bytes]))) === revision.document, "the author wrote another text");
+    const document = parseDocument(bytes, "post");
+    ensure(document.author === author && document.nonce === nonce, "the post names another revision's document");
+    signed = document;
+  }
+  // Rebuilt bytes need this too: a salt of another length could shift the same bytes into other fields.
+  ensure(describe(signed) === describe(claimed), "the author wrote another text");
+}
+
+/** What a reader sees of a document. The chain has the mentions that count. */
+function describe({ text, language, warning, tags, card, captions }: DocumentFields): string {
+  const files = captions.map(({ mediaType, alt, width, height }) => [mediaType, alt, width, height]);
+  return JSON.stringify([text, language, warning, tags, card && [card.url, card.title, card.description], files]);
 }
 
 function areEqual(a: string[], b: string[]): boolean {

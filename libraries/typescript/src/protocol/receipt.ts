@@ -4,7 +4,7 @@ import { atMost, ensure, equal, type Reader, sha256, u8 } from "./encoding.ts";
 /** A proven receipt. The code 0 means OK. */
 export type ReceiptFact = { transactionId: Uint8Array; code: number };
 
-const LAST_CODE = 72;
+const LAST_CODE = 77;
 
 /** Reads a receipt proof, and throws unless the receipt is of this height and leads to the receipt root. */
 export function readReceiptProof(reader: Reader, height: bigint, root: Uint8Array): ReceiptFact {

@@ -69,6 +69,8 @@ export const stateKey = {
   post: (post: string): Uint8Array => buildKey("P", fromHex(post)),
   revision: (post: string, number: number): Uint8Array => buildKey("H", fromHex(post), u32(number)),
   reaction: (post: string, person: string): Uint8Array => buildKey("x", fromHex(post), identifierOf(person)),
+  repost: (post: string, person: string): Uint8Array => buildKey("+", fromHex(post), identifierOf(person)),
+  block: (blocker: string, blocked: string): Uint8Array => buildKey("-", identifierOf(blocker), identifierOf(blocked)),
   label: (target: string, labeler: string, slot: bigint): Uint8Array =>
     buildKey("l", fromHex(target), identifierOf(labeler), u64(slot)),
 };

@@ -1,6 +1,6 @@
 // Brings one action into the chain, at most once: docs/spec/api.md#sending-a-transaction.
 import { keep } from "../journal/journal.ts";
-import { ActionRefused, getReason, Refusal } from "../node/errors.ts";
+import { ActionRefused, getOriginal, getReason, Refusal } from "../node/errors.ts";
 import type { Prover } from "../node/prover.ts";
 import { backOff, retry, type RetryOptions } from "../node/retry.ts";
 import { type ContentClient, upload, type UploadProgress } from "../node/upload.ts";
@@ -9,6 +9,7 @@ import { stateKey } from "../protocol/records.ts";
 import type { Key } from "../protocol/signing.ts";
 import type { DeviceStorage } from "../storage/storage.ts";
 import { decodeBody, type Entry, type Signed } from "./entry.ts";
+import { redirectToOriginal } from "./reposts.ts";
 import { proveNonce, proveSlot, signEntry } from "./sign.ts";
 
 /** The node to send to, and the storage of the journal. `onUpload` learns how far each file is. */
@@ -71,6 +72,9 @@ async function submit(to: Destination, entry: Entry, signed: Signed, onProgress?
     if (reason === "REGISTRATION_UNPAID" && decodeBody(entry).action.case === "registerIdentity") {
       return { state: "expired" };
     }
+    // At worst a node that keeps the refused bytes gets the action done on both posts.
+    const original = getOriginal(error);
+    if (original && (await redirectToOriginal(prover, entry, original))) return { state: "expired" };
     throw error;
   }
   if (prover.genesis.work) {

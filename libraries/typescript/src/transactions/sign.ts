@@ -3,6 +3,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import {
   PaidRegistrationSchema,
   PostCidsSchema,
+  PostSchema,
   type RegisterIdentity,
   RegisterIdentitySchema,
   type TransactionBody,
@@ -12,26 +13,32 @@ import { ActionRefused } from "../node/errors.ts";
 import type { Prover } from "../node/prover.ts";
 import { cidOf } from "../protocol/cid.ts";
 import { didKey, didOf, isDid } from "../protocol/did.ts";
-import { encodeDocument } from "../protocol/document.ts";
+import { deriveFields, encodeDocument } from "../protocol/document.ts";
 import { fromHex } from "../protocol/encoding.ts";
 import { parseAccount, parseNextSlot, stateKey } from "../protocol/records.ts";
 import { type Key, signTransaction } from "../protocol/signing.ts";
 import { solveWork } from "../protocol/work.ts";
-import { decodeBody, type Entry, type Signed } from "./entry.ts";
+import { type Content, decodeBody, type Entry, type Signed, toFields } from "./entry.ts";
 
 /** The heights, and the slots, for which a transaction lasts. */
 const LIFETIME = 1_000n;
 
 const ON_DEMAND_RULES_VERSION = 5;
 
+/** The first rules-version with reposts, public blocks, and edits of mentions. */
+export const REPOST_RULES_VERSION = 5;
+
 /** The provers whose chains have shown that they make blocks on demand. */
 const onDemand = new WeakSet<Prover>();
 
-/** Proves a sender's next nonce, and returns the height of that state. */
-export async function proveNonce(prover: Prover, sender: string): Promise<{ nonce: bigint; height: bigint }> {
+/** Proves a sender's next nonce, and returns the height and the rules-version of that state. */
+export async function proveNonce(
+  prover: Prover,
+  sender: string,
+): Promise<{ nonce: bigint; height: bigint; rulesVersion: number }> {
   const { value, height, rulesVersion } = await prover.prove(stateKey.account(sender));
   if (rulesVersion >= ON_DEMAND_RULES_VERSION && !prover.genesis.work) onDemand.add(prover);
-  return { nonce: parseAccount(value).nonce, height };
+  return { nonce: parseAccount(value).nonce, height, rulesVersion };
 }
 
 /** Proves the slot of the next block. It is 0 unless the chain makes blocks on demand. */
@@ -43,12 +50,14 @@ export async function proveSlot(prover: Prover): Promise<bigint> {
 /** The nonce and the height come from a proof, so no node gets a signature that becomes valid only later. */
 export async function signEntry(prover: Prover, entry: Entry, key: Key): Promise<Signed> {
   const body = decodeBody(entry);
-  const { action, sender } = body;
-  const [{ nonce, height }, knownSlot, lastHeight] = await Promise.all([
+  const { sender } = body;
+  const [{ nonce, height, rulesVersion }, knownSlot, lastHeight] = await Promise.all([
     proveNonce(prover, sender),
     onDemand.has(prover) ? proveSlot(prover) : undefined,
     proveLastHeight(prover, sender, key),
   ]);
+  const content = rulesVersion < REPOST_RULES_VERSION ? fitToEarlierRules(body, entry.content) : entry.content;
+  const { action } = body;
   const slot = knownSlot ?? (onDemand.has(prover) ? await proveSlot(prover) : 0n);
   body.chainId = prover.genesis.chainId;
   body.nonce = nonce;
@@ -58,18 +67,30 @@ export async function signEntry(prover: Prover, entry: Entry, key: Key): Promise
   if (body.expiryHeight <= height) throw new ActionRefused("SIGNER_NOT_AUTHORIZED");
 
   let document: Signed["document"];
-  if (entry.content && (action.case === "post" || action.case === "editPost" || action.case === "setProfile")) {
-    const { text, language = "", attachments } = entry.content;
+  if (content && (action.case === "post" || action.case === "editPost" || action.case === "setProfile")) {
+    const kind = action.case === "setProfile" ? "profile" : "post";
+    const fields = toFields(
+      content.warning === undefined ? { ...content, ...deriveFields(content.text, kind) } : content,
+    );
+    if (action.case === "post") fields.mentions = action.value.mentions;
     const salt = crypto.getRandomValues(new Uint8Array(32));
-    document = encodeDocument({ author: sender, nonce, salt, text, language, captions: attachments });
+    document = encodeDocument({ ...fields, author: sender, nonce, salt });
     action.value.files = create(PostCidsSchema, {
       document: await cidOf(new Blob([document])),
-      attachments: attachments.map(({ cid }) => cid),
+      attachments: content.attachments.map(({ cid }) => cid),
     });
   }
   if (action.case === "registerIdentity") body.action = await payForRegistration(prover, action.value, nonce);
   const signed = await signTransaction(key, body.chainId, toBinary(TransactionBodySchema, body));
   return { ...signed, document };
+}
+
+/** Under earlier rules a repost is an empty quote, and an edit keeps the mentions. Returns the content to sign. */
+function fitToEarlierRules(body: TransactionBody, content: Content | undefined): Content | undefined {
+  if (body.action.case === "editPost") body.action.value.mentions = undefined;
+  if (body.action.case !== "repost") return content;
+  body.action = { case: "post", value: create(PostSchema, { quote: body.action.value.post }) };
+  return { text: "", warning: "", attachments: [] };
 }
 
 /** A device must not sign beyond its last height. */

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   concealBody,
+  concealPost,
   inheritWarning,
   joinWarning,
   splitWarning,
@@ -47,10 +48,11 @@ test("a typed warning is published on one line, and a blank one not at all", () 
 
 test("the limit counts characters, and a reply inherits no more", () => {
   assert.equal(validateWarning("🍑".repeat(200)), undefined);
-  assert.equal(inheritWarning(`CW: ${"🍑".repeat(201)}\n\nPlums`), "🍑".repeat(200));
-  assert.equal(inheritWarning("Plums"), "");
+  assert.equal(inheritWarning("🍑".repeat(201)), "🍑".repeat(200));
 });
 
 test("a preview shows only the warning", () => {
   assert.equal(concealBody("CW: food\n\nPlums"), "CW: food");
+  assert.equal(concealPost("Plums", "food"), "CW: food");
+  assert.equal(concealPost("CW: food\n\nPlums", ""), "CW: food\n\nPlums");
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isLater } from "@vivim/client/internal/node/cursor.ts";
 import { listMentions } from "@vivim/client/internal/posts/mentions.ts";
-import { getSearchHref, hasSearchTerms } from "../src/search/query.ts";
+import { getSearchHref, hasSearchTerms, joinAuthor, matchesQuery, splitAuthor } from "../src/search/query.ts";
 import { formatAge } from "../src/text/format.ts";
 import {
   adoptTypedName,
@@ -51,6 +51,13 @@ test("a query reaches its address unchanged", () => {
   }
   const paths = ["Ada", "#ada", "https://example.org", "🎉"].map((query) => getSearchHref(query).split("?")[0]);
   assert.deepEqual(paths, ["/search", "/search/posts", "/search/posts", "/search/posts"]);
+});
+
+test("a query keeps its author apart, and its hashtag matches only that tag in a private post", () => {
+  for (const words of ["", " a  b "]) assert.deepEqual(splitAuthor(joinAuthor(ADA, words)), { author: ADA, words });
+  const finds = (query: string) => matchesQuery(query, ADA, "Half time #Match_day");
+  assert.ok(["half", "#match_day time", joinAuthor(ADA, "half")].every(finds));
+  assert.ok(!["#match", "#half", joinAuthor(OTHER, "half")].some(finds));
 });
 
 test("an emoji is enough for a search, and punctuation is not", () => {

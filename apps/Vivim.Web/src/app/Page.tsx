@@ -22,7 +22,7 @@ export function Page({ title, documentTitle = title, hasBack, aside, children }:
         ) : (
           <img src="/icon.svg" alt="" className="size-7 sm:hidden" />
         )}
-        <h1 id="page-title" className="grow text-lg font-bold">
+        <h1 id="page-title" className="min-w-0 grow truncate text-lg font-bold">
           {title}
         </h1>
         {aside}

@@ -1,5 +1,6 @@
 import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { parseDid } from "@vivim/client/internal/protocol/did.ts";
+import { isTag } from "@vivim/client/internal/protocol/hashtags.ts";
 import { parsePostId } from "@vivim/client/internal/protocol/pasted.ts";
 import { KeyRound } from "lucide-react";
 import { lazy, type ReactNode } from "react";
@@ -11,6 +12,7 @@ import { FriendsPage } from "../people/FriendsPage.tsx";
 import { ProfilePage } from "../people/ProfilePage.tsx";
 import { ThreadPage } from "../posts/ThreadPage.tsx";
 import { SearchPage } from "../search/SearchPage.tsx";
+import { TagPage } from "../tags/TagPage.tsx";
 import { EmptyState } from "../ui/list.tsx";
 import { NotFoundPage } from "./NotFoundPage.tsx";
 import { Page } from "./Page.tsx";
@@ -30,6 +32,7 @@ export default function SecondaryRoutes(): ReactNode {
     <Switch>
       <Route path="/post/:id">{({ id }) => renderThread(id)}</Route>
       <Route path="/search/:tab?">{({ tab }) => <SearchPage tab={tab === "posts" ? "posts" : "people"} />}</Route>
+      <Route path="/tag/:tag">{({ tag }) => (isTag(tag) ? <TagPage key={tag} tag={tag} /> : <NotFoundPage />)}</Route>
       <Route path="/profile/:did/:list?">{({ did, list }) => renderProfile(did, list)}</Route>
       <Route path="/profile">{requireAccount(<Redirect to={`/profile/${viewer}`} replace />)}</Route>
       <Route path="/notifications">{requireAccount(<NotificationsPage />)}</Route>

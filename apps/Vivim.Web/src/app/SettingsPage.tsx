@@ -2,9 +2,11 @@ import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { lazy, type ReactNode } from "react";
 import { device, getViewer } from "../device/device.ts";
 import { InstallCard } from "../install/InstallCard.tsx";
-import { HiddenPeople } from "../moderation/HiddenPeople.tsx";
+import { BlockedPeople } from "../moderation/BlockedPeople.tsx";
+import { MutedPeople } from "../moderation/MutedPeople.tsx";
 import { MutedWords } from "../moderation/MutedWords.tsx";
 import { ListSettings } from "../notifications/ListSettings.tsx";
+import { FollowedTags } from "../tags/FollowedTags.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { PushSettings } from "../web-push/PushSettings.tsx";
@@ -13,7 +15,7 @@ import { Page } from "./Page.tsx";
 
 const AccountSettings = lazy(() => import("../identity/AccountSettings.tsx").catch(throwLoadError));
 
-/** The user's notifications, mutes, blocks and account, and the chain that the browser has pinned. */
+/** The user's notifications, hashtags, mutes, blocks and account, and the chain that the browser has pinned. */
 export function SettingsPage(): ReactNode {
   return (
     <Page title="Settings">
@@ -23,9 +25,10 @@ export function SettingsPage(): ReactNode {
             <PushSettings />
             <ListSettings />
             <InstallCard />
-            <HiddenPeople mode="mute" />
+            <FollowedTags />
+            <MutedPeople />
             <MutedWords />
-            <HiddenPeople mode="block" />
+            <BlockedPeople />
             <AccountSettings />
           </>
         )}

@@ -6,7 +6,7 @@ import { WarningInput } from "../compose/WarningInput.tsx";
 import { requireSession } from "../device/device.ts";
 import { getMessageDevice } from "../messages/device.ts";
 import { Mention } from "../people/Name.tsx";
-import { inheritWarning, writeWarned } from "../posts/content-warning.ts";
+import { inheritWarning, splitWarning, writeWarned } from "../posts/content-warning.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Textarea } from "../ui/textarea.tsx";
 import { toast } from "../ui/toast.tsx";
@@ -14,7 +14,7 @@ import { Parent } from "./conversation/MessageParts.tsx";
 
 /** Asks for a reply in a private post's thread, and says who will see it. */
 export function ReplyDialog({ parent, onClose }: { parent: Message; onClose: () => void }): ReactNode {
-  const [warning, setWarning] = useState(() => inheritWarning(parent.content.text));
+  const [warning, setWarning] = useState(() => inheritWarning(splitWarning(parent.content.text).warning));
   const [body, setBody] = useState("");
 
   async function send(): Promise<void> {

@@ -1,6 +1,6 @@
 import { MAX_ATTACHMENTS } from "@vivim/client/internal/protocol/document.ts";
-import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import { REPOST_RULES_VERSION } from "@vivim/client/internal/transactions/sign.ts";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import { ReplyLimit } from "@vivim/client/protos/transaction_pb.js";
 import { EyeOff, ImagePlus } from "lucide-react";
 import { type ClipboardEvent, type DragEvent, type KeyboardEvent, type ReactNode, useState } from "react";
@@ -15,8 +15,8 @@ import { PictureInput } from "../pictures/PictureInput.tsx";
 import { listTransferredFiles } from "../pictures/transfer.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { ReplyLimitSelect } from "../posts/ReplyLimitSelect.tsx";
-import { usePost } from "../posts/queries.ts";
 import { applyPending } from "../posts/optimistic.ts";
+import { usePost } from "../posts/queries.ts";
 import { useThreadRulesNotice } from "../posts/thread-rules.tsx";
 import { useAct } from "../ui/act.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
@@ -101,7 +101,8 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
   const isRepeat = isRepost && target.kind === "quote" && applyPending(target.post, entries).isReposted;
   const isLimited = beginsPublicThread && !isRepost && Boolean(draft.replyLimit);
   const rulesNotice = useThreadRulesNotice();
-  const isValid = !isEmpty && !isRepeat && hasAudience && !problem && conflicts.length === 0 && !(isLimited && rulesNotice);
+  const isValid =
+    !isEmpty && !isRepeat && hasAudience && !problem && conflicts.length === 0 && !(isLimited && rulesNotice);
   const canSubmit = isValid && !attach.isPending && !submit.isPending && !isDiscarding;
 
   function finish(): void {
@@ -175,7 +176,11 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
       <DraftCard draft={draft} onChange={(cardChoice) => update({ cardChoice })} />
       <div role="status" className="text-xs text-muted-foreground">
         {isEmpty && (hasInput || target.kind === "edit") && <p>A post needs a visible text, a picture or a video.</p>}
-        {isRepost && <p>{isRepeat ? "You have reposted this. A quote needs a comment." : "Without a comment, this is a repost."}</p>}
+        {isRepost && (
+          <p>
+            {isRepeat ? "You have reposted this. A quote needs a comment." : "Without a comment, this is a repost."}
+          </p>
+        )}
         {!hasAudience && <p>This draft comes from another device. Choose who can read it.</p>}
         {hasAudience && draft.audience !== "public" && (
           <p>This post is encrypted. Only its present audience can read it.</p>
@@ -240,7 +245,9 @@ function EditNote(): ReactNode {
   return (
     <p>
       The earlier version is withdrawn, but readers may have copies.
-      {status && status.rulesVersion < REPOST_RULES_VERSION && " On this chain, an edit cannot change whom the post mentions."}
+      {status &&
+        status.rulesVersion < REPOST_RULES_VERSION &&
+        " On this chain, an edit cannot change whom the post mentions."}
     </p>
   );
 }

@@ -4,7 +4,6 @@ import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
 import { getViewer } from "../device/device.ts";
 import { createStore, useStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
-import { isReposting } from "../posts/reposts.ts";
 import { toast } from "../ui/toast.tsx";
 import type { ComposeTarget } from "./post-draft.ts";
 
@@ -44,7 +43,6 @@ function OpenDialog({ target }: { target: ComposeTarget }): ReactNode {
 /** The new post may be out of sight, or in no list of this view. */
 function announceSentPosts(): () => void {
   return subscribe("sent", ({ entry }) => {
-    const { action } = decodeBody(entry);
-    if (action.case === "post" && !isReposting(action, entry.content)) toast("Your post is published.");
+    if (decodeBody(entry).action.case === "post") toast("Your post is published.");
   });
 }

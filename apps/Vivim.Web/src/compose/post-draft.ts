@@ -4,7 +4,13 @@ import type { Sent } from "@vivim/client/internal/messages/sending.ts";
 import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { addCard } from "@vivim/client/internal/posts/link-card.ts";
 import { listMentions } from "@vivim/client/internal/posts/mentions.ts";
-import { MAX_ALT_BYTES, MAX_DOCUMENT_BYTES, MAX_MENTIONS, MAX_TEXT_BYTES, measureDocument } from "@vivim/client/internal/protocol/document.ts";
+import {
+  MAX_ALT_BYTES,
+  MAX_DOCUMENT_BYTES,
+  MAX_MENTIONS,
+  MAX_TEXT_BYTES,
+  measureDocument,
+} from "@vivim/client/internal/protocol/document.ts";
 import { fromHex, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
 import { listTags } from "@vivim/client/internal/protocol/hashtags.ts";
 import { type Attachment, type Content, toFields } from "@vivim/client/internal/transactions/entry.ts";
@@ -32,7 +38,12 @@ export type ComposeTarget = { kind: "new" } | { kind: "reply" | "quote" | "edit"
 export type DraftText = EditableText & { warning: string };
 
 /** A post as it is being written. Its audience is "public", "friends", or a circle's conversation. */
-export type PostDraft = DraftText & { pictures: DraftPicture[]; audience: string; replyLimit?: ReplyLimit; cardChoice?: CardChoice };
+export type PostDraft = DraftText & {
+  pictures: DraftPicture[];
+  audience: string;
+  replyLimit?: ReplyLimit;
+  cardChoice?: CardChoice;
+};
 
 /** The audience of a text from another device, until the user chooses one. */
 export const NO_AUDIENCE = "none";
@@ -118,7 +129,7 @@ export async function submitDraft(target: ComposeTarget, draft: PostDraft): Prom
   const content = addCard({ ...written, language, attachments }, await awaitDraftCard(draft));
   if (target.kind === "edit") {
     const value = { post: fromHex(target.post.id), mentions: { persons: content.mentions } };
-    return enqueue("Edit a post", { case: "editPost", value }, content);
+    return enqueue("Edit a post", { case: "editPost", value }, content, namePostRevision(target.post));
   }
   const value = {
     mentions: content.mentions,

@@ -35,6 +35,12 @@ const PARTS: Part<PostDraft>[] = [
   { label: "text", fields: ["text", "mentions"], spell: encodeMentions, show: ({ text }) => text },
   textPart("content warning", "warning"),
   picturesPart("choice of files"),
+  {
+    label: "link's card",
+    fields: ["cardChoice"],
+    spell: ({ cardChoice }) => JSON.stringify([cardChoice?.link, cardChoice?.card?.title]),
+    show: ({ cardChoice }) => cardChoice?.card?.title ?? "",
+  },
 ];
 
 /** As `useStoredRevision`. It synchronises when the composer opens and closes, and after a pause in typing. */

@@ -5,6 +5,7 @@ import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { checkPixels, TOO_MANY_PIXELS } from "../pictures/measure.ts";
 import { PICTURE_SIDE, preparePicture } from "../pictures/prepare.ts";
 import { MAX_PICTURE_BYTES } from "../pictures/public-picture.ts";
+import type { Size } from "../pictures/size.ts";
 import { excerpt, isolate } from "../text/plain.ts";
 import { findMovingType, HEADER_BYTES } from "./type.ts";
 
@@ -27,10 +28,10 @@ export async function prepareAttachment(source: File): Promise<Required<Attachme
   if (source.size > maxBytes) throw new Error(`${name} is larger than ${maxBytes / 1_000_000} MB.`);
   const file = new Blob([await cleanOrRefuse(source, name)], { type: mediaType });
   if (isGif && (await checkPixels(file)) === "too-large") throw new Error(`${name} ${TOO_MANY_PIXELS}. Scale it down.`);
-  if (isGif && !(await canDecode(file))) throw new Error(`${name} is damaged or incomplete.`);
-  if (!isGif && !(await canPlay(file)))
-    throw new Error(`${name} does not play in this browser. Export it as MP4 with H.264.`);
-  return { file, cid: await cidOf(file), mediaType, alt: "" };
+  const size = await (isGif ? measurePicture(file) : measureVideo(file));
+  if (!size && isGif) throw new Error(`${name} is damaged or incomplete.`);
+  if (!size) throw new Error(`${name} does not play in this browser. Export it as MP4 with H.264.`);
+  return { file, cid: await cidOf(file), mediaType, alt: "", ...size };
 }
 
 /** Says why a file's metadata cannot be removed. */
@@ -46,27 +47,30 @@ export function cleanOrRefuse(source: Blob, name: string): Promise<Blob> {
   });
 }
 
-async function canDecode(picture: Blob): Promise<boolean> {
+/** Returns undefined if the picture cannot be decoded. */
+async function measurePicture(picture: Blob): Promise<Size | undefined> {
   const bitmap = await createImageBitmap(picture).catch(() => undefined);
+  const size = bitmap && { width: bitmap.width, height: bitmap.height };
   bitmap?.close();
-  return bitmap !== undefined;
+  return size;
 }
 
-/** A browser that lacks only the video's codec plays its sound, and shows nothing. */
-async function canPlay(file: Blob): Promise<boolean> {
-  const { promise, resolve } = Promise.withResolvers<boolean>();
+/** Returns undefined if the video does not play. A browser that lacks only its codec plays the sound, and shows nothing. */
+async function measureVideo(file: Blob): Promise<Size | undefined> {
+  const { promise, resolve } = Promise.withResolvers<Size | undefined>();
   const video = document.createElement("video");
   const url = URL.createObjectURL(file);
   // A hidden tab loads no video, which is not the file's fault.
-  const timer = setTimeout(() => resolve(true), PROBE_TIMEOUT_MS);
-  video.onloadedmetadata = () => resolve(video.videoWidth > 0);
-  video.onerror = () => resolve(false);
+  const timer = setTimeout(() => resolve({ width: 0, height: 0 }), PROBE_TIMEOUT_MS);
+  video.onloadedmetadata = () =>
+    resolve(video.videoWidth > 0 ? { width: video.videoWidth, height: video.videoHeight } : undefined);
+  video.onerror = () => resolve(undefined);
   video.preload = "metadata";
   video.src = url;
-  const isPlayable = await promise;
+  const size = await promise;
   clearTimeout(timer);
   video.removeAttribute("src");
   video.load();
   URL.revokeObjectURL(url);
-  return isPlayable;
+  return size;
 }

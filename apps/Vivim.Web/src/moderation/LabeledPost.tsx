@@ -6,7 +6,7 @@ import type { ReactNode } from "react";
 import { prove } from "../node/facts.ts";
 import { download } from "../node/files.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
-import { concealBody } from "../posts/content-warning.ts";
+import { concealPost } from "../posts/content-warning.ts";
 import { usePost } from "../posts/queries.ts";
 import { excerpt } from "../text/plain.ts";
 
@@ -21,7 +21,7 @@ export function LabeledPost({ id }: { id: string }): ReactNode {
     <div className="overflow-hidden rounded-xl border p-3">
       <p className="text-sm text-muted-foreground">This operator hides it:</p>
       <p dir="auto" className="wrap-anywhere">
-        {excerpt(concealBody(text), EXCERPT_LENGTH)}
+        {excerpt(text, EXCERPT_LENGTH)}
       </p>
     </div>
   );
@@ -31,5 +31,6 @@ async function fetchText(id: string): Promise<string> {
   const { value } = await prove(stateKey.post(id));
   ensure(value, "the chain has no such post");
   const file = await download(parsePost(value).revision.document, MAX_DOCUMENT_BYTES);
-  return parseDocument(new Uint8Array(await file.arrayBuffer())).text;
+  const { text, warning } = parseDocument(new Uint8Array(await file.arrayBuffer()), "post");
+  return concealPost(text, warning);
 }

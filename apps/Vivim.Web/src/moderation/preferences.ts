@@ -1,4 +1,4 @@
-// Mutes and blocks. They lie in the cluster's database, and never reach the chain.
+// Mutes, private blocks and followed hashtags. They lie in the cluster's database, and never reach the chain.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import { getViewer } from "../device/device.ts";
@@ -9,26 +9,25 @@ import { formatPerson } from "../people/known-names.ts";
 import type { Person } from "../people/queries.ts";
 import { toast, toastError } from "../ui/toast.tsx";
 
-/** A way to hide a person. */
-export type HideMode = "mute" | "block";
+/** `quietBlock` has those of `block` that are not confirmed. */
+type Lists = Record<"mute" | "block" | "quietBlock" | "silenced" | "unpushed" | "words" | "tags", string[]>;
 
-const MODES = {
-  mute: { kind: PreferenceKind.MUTE, done: "Muted", undone: "Unmuted" },
-  block: { kind: PreferenceKind.BLOCK, done: "Blocked", undone: "Unblocked" },
-};
-
-/** The DIDs and words that the user has muted or blocked, and the notifications, pushes and chats that are turned off. */
-export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced" | "unpushed" | "words", string[]>> {
+/** What the user has muted, blocked or follows, and the notifications, pushes and chats that are turned off. */
+export function useHiddenPeople(): UseQueryResult<Lists> {
   return useQuery({
     queryKey: ["preferences"],
     async queryFn() {
       const { preferences } = await social.listPreferences({ withChanges: true });
       // A removal has no value.
-      const list = (kind: PreferenceKind) =>
-        preferences.filter((one) => one.kind === kind && one.value).map(({ name }) => name);
+      const list = (kind: PreferenceKind, value?: string) =>
+        preferences
+          .filter((one) => one.kind === kind && (value ? one.value === value : one.value))
+          .map(({ name }) => name);
       return {
         mute: list(PreferenceKind.MUTE),
         block: list(PreferenceKind.BLOCK),
+        quietBlock: list(PreferenceKind.BLOCK, "on"),
+        tags: list(PreferenceKind.FOLLOW_TAG),
         silenced: list(PreferenceKind.NOTIFY),
         unpushed: list(PreferenceKind.PUSH),
         words: list(PreferenceKind.MUTE_WORD),
@@ -48,15 +47,12 @@ export async function setPreference(kind: PreferenceKind, name: string, value: s
   publish("preferencesChanged", null);
 }
 
-/** Sets or lifts a mute or a block, and reports the outcome in a toast. */
-export async function setHidden(person: Person, mode: HideMode, isHidden: boolean): Promise<void> {
-  const { kind, done, undone } = MODES[mode];
+/** Sets or lifts a mute, and reports the outcome in a toast. */
+export async function setMuted(person: Person, isMuted: boolean): Promise<void> {
   try {
-    await setPreference(kind, person.did, isHidden ? "on" : "");
+    await setPreference(PreferenceKind.MUTE, person.did, isMuted ? "on" : "");
     toast(
-      isHidden
-        ? `${done} ${formatPerson(person)}. You can undo this in Settings.`
-        : `${undone} ${formatPerson(person)}`,
+      isMuted ? `Muted ${formatPerson(person)}. You can undo this in Settings.` : `Unmuted ${formatPerson(person)}`,
     );
   } catch (error) {
     toastError(error);

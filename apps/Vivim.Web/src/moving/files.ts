@@ -4,6 +4,7 @@ import { parseCursor } from "@vivim/client/internal/node/cursor.ts";
 import { getReason, isRetryable } from "@vivim/client/internal/node/errors.ts";
 import { backOff } from "@vivim/client/internal/node/retry.ts";
 import { isPostId } from "@vivim/client/internal/posts/verification.ts";
+import { NO_DOCUMENT } from "@vivim/client/internal/protocol/document.ts";
 import { ensure } from "@vivim/client/internal/protocol/encoding.ts";
 import {
   parsePost,
@@ -57,7 +58,7 @@ export async function provePublished(): Promise<Published> {
   const files = new Map<string, OwnFile>();
 
   function add({ document, attachments }: Revision, owner: string, post?: string): void {
-    for (const cid of [document, ...attachments]) {
+    for (const cid of document === NO_DOCUMENT ? attachments : [document, ...attachments]) {
       const label = `${cid === document ? "Text" : "Attachment"} of ${owner}`;
       files.set(cid, { cid, label, post, reason: post ? "post" : "profile" });
     }

@@ -11,6 +11,7 @@ import { chain } from "./clients.ts";
 const PERSONAL_EVENTS = [
   "REPLIED",
   "QUOTED",
+  "REPOSTED",
   "MENTIONED",
   "REACTED",
   "FOLLOWED",

@@ -28,6 +28,7 @@ export type Cause = {
   isRead: boolean;
   timeMs: bigint;
   actorName?: string;
+  actorIsAgent?: boolean;
   emoji?: string;
   reposted?: string;
 };
@@ -62,7 +63,12 @@ export function NotificationRow({ causes, children }: { causes: [Cause, ...Cause
         <div className="flex flex-wrap items-center justify-between gap-2">
           <div className="grid">
             <div className="flex min-w-0 flex-wrap items-baseline gap-x-1">
-              <NameLink did={first.actor} name={first.actorName} isAgent={first.actorIsAgent} isStranger={REQUESTS.includes(first.kind)} />
+              <NameLink
+                did={first.actor}
+                name={first.actorName}
+                isAgent={first.actorIsAgent}
+                isStranger={REQUESTS.includes(first.kind)}
+              />
               {others.length > 0 && ` and ${pluralize(others.length, "other")}`}
             </div>
             <p className="flex flex-wrap items-center gap-x-1.5 text-muted-foreground">

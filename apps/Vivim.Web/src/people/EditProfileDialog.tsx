@@ -52,7 +52,11 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
     onSuccess: (stored) => update({ pictures: [stored] }),
     scope: { id: DRAFT_KEY },
   });
-  const save = useAct({ mutationFn: (saved: ProfileDraft) => saveProfile(saved, profile), onSuccess: finish });
+  const language = useProfileLanguage(profile.did);
+  const save = useAct({
+    mutationFn: (saved: ProfileDraft) => saveProfile(saved, profile, language),
+    onSuccess: finish,
+  });
 
   function finish(): void {
     discard();
@@ -112,7 +116,7 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
   );
 }
 
-async function saveProfile(draft: ProfileDraft, replaced: PersonProfile): Promise<void> {
+async function saveProfile(draft: ProfileDraft, replaced: PersonProfile, language: string): Promise<void> {
   const name = cleanName(draft.name);
   if (!name) throw new Error("Enter a name.");
   if ([...name].length > MAX_NAME_LENGTH) throw new Error(`A name can have at most ${MAX_NAME_LENGTH} characters.`);
@@ -123,7 +127,7 @@ async function saveProfile(draft: ProfileDraft, replaced: PersonProfile): Promis
   await enqueue(
     "Update your profile",
     { case: "setProfile", value: {} },
-    { ...kept, name, text, attachments },
+    { name, text, language, isAgent: replaced.isAgent, attachments },
     nameProfileRevision(replaced),
   );
 }

@@ -2,6 +2,8 @@ import { useInfiniteQuery } from "@tanstack/react-query";
 import { UsersRound } from "lucide-react";
 import type { ReactNode } from "react";
 import { Page } from "../app/Page.tsx";
+import { getViewer } from "../device/device.ts";
+import { useHiddenPeople } from "../moderation/preferences.ts";
 import { graph } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";
 import { PAGING } from "../node/paging.ts";
@@ -27,7 +29,11 @@ export function FollowsPage({ did, list }: { did: string; list: "followers" | "f
     ...PAGING,
     staleTime: 0,
   });
-  const people = query.data?.pages.flatMap((page) => page.people);
+  // The node still lists those whom the user has blocked quietly.
+  const { data: hidden, isLoading } = useHiddenPeople();
+  const blocked = isFollowers && did === getViewer() ? hidden?.block : [];
+  const listed = isLoading ? undefined : query.data?.pages.flatMap((page) => page.people);
+  const people = listed?.filter((one) => !blocked?.includes(one.did));
   const tabs = [
     { href: `/profile/${did}/followers`, label: "Followers" },
     { href: `/profile/${did}/following`, label: "Following" },

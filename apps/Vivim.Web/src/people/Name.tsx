@@ -5,18 +5,18 @@ import { cn } from "../ui/cn.ts";
 import { useAppearance } from "./appearance.ts";
 import { PersonId } from "./PersonId.tsx";
 
-/** `name` is shown until the profile has loaded. `isStranger` adds the id whatever the name. */
-type Props = { did: string; name?: string; isStacked?: boolean; isStranger?: boolean };
+/** `name` and `isAgent` are shown until the profile has loaded. `isStranger` adds the id whatever the name. */
+type Props = { did: string; name?: string; isAgent?: boolean; isStacked?: boolean; isStranger?: boolean };
 
 /** A name, and an id if it needs one. The id moves to a line of its own before it would cut the name. */
-export function Name({ did, name, isStacked, isStranger }: Props): ReactNode {
+export function Name({ did, name, isAgent, isStacked, isStranger }: Props): ReactNode {
   const shown = useAppearance(did)?.name ?? name;
   return (
     <span className={cn("flex min-w-0", isStacked ? "flex-col items-start" : "flex-wrap items-baseline gap-x-1.5")}>
       <bdi className="max-w-full truncate font-semibold group-hover/name:underline">
         {shown === undefined ? "…" : formatName(shown)}
       </bdi>
-      <PersonId did={did} name={name} isStranger={isStranger} />
+      <PersonId did={did} name={name} isAgent={isAgent} isStranger={isStranger} />
     </span>
   );
 }

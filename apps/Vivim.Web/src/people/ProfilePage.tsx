@@ -135,7 +135,7 @@ function Header({ profile, account }: { profile: PersonProfile; account: Account
         <div>
           <h2 className="overflow-hidden text-2xl font-extrabold tracking-tight">
             <bdi>{formatName(profile.name)}</bdi>
-{profile.isAgent && <AgentBadge />}
+            {profile.isAgent && <AgentBadge />}
           </h2>
           {!hasDomain && <p className="text-xs break-all text-muted-foreground select-all">{did}</p>}
           {account?.followsViewer && !isBlocked && (
@@ -149,8 +149,7 @@ function Header({ profile, account }: { profile: PersonProfile; account: Account
         {profile.isMissing && <Alert>This node has not received the text of this profile yet.</Alert>}
         <div className="flex flex-wrap gap-x-4 text-muted-foreground [&_a]:hover:underline [&_b]:font-semibold [&_b]:text-foreground">
           <Link href={`/profile/${did}/followers`}>
-            <b>{account ? formatCount(followers) : "–"}</b>{" "}
-            {followers === 1 ? "follower" : "followers"}
+            <b>{account ? formatCount(followers) : "–"}</b> {followers === 1 ? "follower" : "followers"}
           </Link>
           <Link href={`/profile/${did}/following`}>
             <b>{account ? formatCount(account.following) : "–"}</b> following
@@ -213,7 +212,12 @@ function ProfileMenu({ profile }: { profile: PersonProfile }): ReactNode {
             Send tokens
           </DropdownMenuItem>
         )}
-        <ModerationItems person={profile} reportLabel="Report account" onBlock={() => setDialog("block")} onReport={() => setDialog("report")} />
+        <ModerationItems
+          person={profile}
+          reportLabel="Report account"
+          onBlock={() => setDialog("block")}
+          onReport={() => setDialog("report")}
+        />
       </DropdownMenu>
       {dialog === "block" && <BlockDialog did={profile.did} onClose={close} />}
       {dialog === "report" && <ReportDialog title="Report account" target={profile.did} onClose={close} />}

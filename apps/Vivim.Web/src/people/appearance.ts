@@ -6,7 +6,7 @@ import { learnNames } from "./known-names.ts";
 import { useProfile } from "./queries.ts";
 
 /** What stands for a person in a list. `picture` is a CID, or empty. */
-export type Appearance = { name: string; picture: string };
+export type Appearance = { name: string; picture: string; isAgent?: boolean };
 
 const ITEM = "appearances";
 const MAX_PEOPLE = 1_000;
@@ -26,7 +26,7 @@ export function useAppearance(did: string): Appearance | undefined {
   useLayoutEffect(() => {
     if (!profile) return;
     learnNames([profile]);
-    if (getViewer()) remember(did, { name: profile.name, picture: profile.picture });
+    if (getViewer()) remember(did, { name: profile.name, picture: profile.picture, isAgent: profile.isAgent });
   }, [did, profile]);
   return profile ?? load().get(did);
 }

@@ -42,7 +42,7 @@ export function Attachments({ attachments }: { attachments: Attachment[] }): Rea
 
 /** A download, below a player if it is audio or video. The download stays, since a player may lack just one codec. */
 function AttachedFile({ file }: { file: Attachment }): ReactNode {
-  const { cid, alt, mediaType } = file;
+  const { cid, alt, mediaType, width, height } = file;
   const [hasFailed, setFailed] = useState(false);
   const Player = getPlayer(mediaType);
   const name = excerpt(alt) || (Player === "video" ? "Video" : "File");
@@ -62,6 +62,7 @@ function AttachedFile({ file }: { file: Attachment }): ReactNode {
             "w-full -outline-offset-2",
             Player === "video" ? "aspect-[auto_16/9] max-h-120 bg-black" : "px-3 pt-3",
           )}
+          style={Player === "video" && width && height ? { aspectRatio: `auto ${width} / ${height}` } : undefined}
           onError={() => setFailed(true)}
         />
       )}

@@ -8,14 +8,14 @@ type Props = { pictures: Attachment[]; onOpen: (index: number) => void; onUnsupp
 
 const MAX_HEIGHT_REM = 30;
 
-/** A post does not state its pictures' sizes. They are kept by CID, so that a feed has the same layout on a return. */
+/** The true sizes by CID, since a post may state none or a wrong one. So a feed has the same layout on a return. */
 const sizes = new Map<string, Size>();
 
 /** A post's pictures. A single one takes its own shape, and several share a fixed frame. */
 export function PictureGrid({ pictures, onOpen, onUnsupported }: Props): ReactNode {
   const single = pictures.length === 1 ? pictures[0] : undefined;
   const [, setLastLoaded] = useState<Size>();
-  const ratio = single && getFrameRatio(sizes.get(single.cid));
+  const ratio = single && getFrameRatio(findSize(single));
 
   function noteSize(cid: string, event: SyntheticEvent): void {
     const size = getLoadedSize(event);
@@ -32,7 +32,7 @@ export function PictureGrid({ pictures, onOpen, onUnsupported }: Props): ReactNo
       style={ratio ? { aspectRatio: ratio, width: `min(100%, ${ratio * MAX_HEIGHT_REM}rem)` } : undefined}
     >
       {pictures.map((picture, index) => {
-        const size = sizes.get(picture.cid);
+        const size = findSize(picture);
         const isCut = size && isLong(size);
         return (
           <button
@@ -61,6 +61,10 @@ export function PictureGrid({ pictures, onOpen, onUnsupported }: Props): ReactNo
       })}
     </div>
   );
+}
+
+function findSize({ cid, width, height }: Attachment): Size | undefined {
+  return sizes.get(cid) ?? (width && height ? { width, height } : undefined);
 }
 
 /** Width by height. A long picture shows only its top, since the whole would be a thin strip. */

@@ -25,7 +25,7 @@ export async function preparePicture(source: File, maxSide: number): Promise<Req
   bitmap.close();
 
   const file = await encode(context, source.type);
-  return { file, cid: await cidOf(file), mediaType: file.type, alt: "" };
+  return { file, cid: await cidOf(file), mediaType: file.type, alt: "", width, height };
 }
 
 async function decode(source: File): Promise<ImageBitmap> {

@@ -23,7 +23,8 @@ export function Feed({ kind, subject = "", empty }: Props): ReactNode {
   const rows = useMergedRows(kind, subject, posts, query.data !== undefined && !query.hasNextPage);
   const isReadingPrivate = useIsReadingPrivate();
   const unsent = usePendingPosts(posts);
-  const hasOwnPosts = kind === FeedKind.PROFILE ? subject === getViewer() : kind === FeedKind.HOME || kind === FeedKind.PUBLIC;
+  const hasOwnPosts =
+    kind === FeedKind.PROFILE ? subject === getViewer() : kind === FeedKind.HOME || kind === FeedKind.PUBLIC;
   const pending = hasOwnPosts ? unsent.toReversed() : [];
   const newAuthors = [...new Set(newer.map(({ author }) => author))].slice(0, 3);
 

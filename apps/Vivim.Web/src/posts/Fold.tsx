@@ -1,8 +1,8 @@
+import { MAX_WARNING_LENGTH } from "@vivim/client/internal/protocol/document.ts";
 import { EyeOff } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { excerpt } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
-import { MAX_WARNING_LENGTH } from "./content-warning.ts";
 
 /** `warning` is the author's, and `labels` are those of which the node warns. */
 type Props = { warning: string; labels?: string[]; children: ReactNode };

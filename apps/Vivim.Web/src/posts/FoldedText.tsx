@@ -3,7 +3,7 @@ import { RichText } from "../text/RichText.tsx";
 import { splitWarning } from "./content-warning.ts";
 import { Fold } from "./Fold.tsx";
 
-/** A text followed by `children`, both behind the text's content warning if it has one. */
+/** A message's text followed by `children`, both behind its content warning if it has one. */
 export function FoldedText({ text, children }: { text: string; children?: ReactNode }): ReactNode {
   const { warning, body } = splitWarning(text);
   return (

@@ -5,12 +5,10 @@ import { EntryStatus } from "../outbox/EntryStatus.tsx";
 import { type PendingEntry, useOutbox } from "../outbox/pending.ts";
 import { AvatarLink } from "../people/Avatar.tsx";
 import { NameLink } from "../people/Name.tsx";
-import { Attachments } from "../pictures/Attachments.tsx";
 import { cn } from "../ui/cn.ts";
-import { FoldedText } from "./FoldedText.tsx";
+import { PostContent } from "./PostContent.tsx";
 import { QuotedPost } from "./QuotedPost.tsx";
 import type { PostRef } from "./queries.ts";
-import { isReposting } from "./reposts.ts";
 
 /** A post in the outbox, with the ids of the posts that it refers to. */
 export type UnsentPost = PendingEntry & { replyTo: string; quote: string };
@@ -19,9 +17,10 @@ export type UnsentPost = PendingEntry & { replyTo: string; quote: string };
 export function usePendingPosts(shown: PostRef[]): UnsentPost[] {
   return useOutbox().flatMap((pending) => {
     const { action, entry } = pending;
-    if (action.case !== "post" || shown.some(({ id }) => id === entry.signed?.id)) return [];
     // The button below the original shows a repost, unless that has failed.
-    if (isReposting(action, entry.content) && entry.failure === undefined) return [];
+    if (action.case === "repost" && entry.failure !== undefined)
+      return [{ ...pending, replyTo: "", quote: toHex(action.value.post) }];
+    if (action.case !== "post" || shown.some(({ id }) => id === entry.signed?.id)) return [];
     return [{ ...pending, replyTo: toHex(action.value.replyTo), quote: toHex(action.value.quote) }];
   });
 }
@@ -29,7 +28,7 @@ export function usePendingPosts(shown: PostRef[]): UnsentPost[] {
 /** A post of the user that is not on the chain yet. It takes the room that the sent post will. */
 export function PendingPost({ pending, isInThread }: { pending: UnsentPost; isInThread?: boolean }): ReactNode {
   const { did } = requireSession();
-  const { text = "", attachments = [] } = pending.entry.content ?? {};
+  const { content = { text: "", attachments: [] } } = pending.entry;
   return (
     <article className={cn("flex gap-3 px-4 pt-3 pb-1.5", !isInThread && "border-b")}>
       <AvatarLink did={did} className={cn(isInThread && "size-8")} />
@@ -37,11 +36,8 @@ export function PendingPost({ pending, isInThread }: { pending: UnsentPost; isIn
         <div className="mb-0.5 flex">
           <NameLink did={did} />
         </div>
-        <div className="mb-1.5 grid grid-cols-1 gap-2">
-          <FoldedText text={text}>
-            <Attachments attachments={attachments} />
-            {pending.quote && <QuotedPost id={pending.quote} />}
-          </FoldedText>
+        <div className="mb-1.5">
+          <PostContent content={content}>{pending.quote && <QuotedPost id={pending.quote} />}</PostContent>
         </div>
         <EntryStatus pending={pending} />
       </div>

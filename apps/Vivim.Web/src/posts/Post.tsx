@@ -27,7 +27,8 @@ export const Post = memo(function Post({ id, variant = "feed" }: { id: string; v
   const post = query.data;
   if (post === undefined) return <QueryFallback query={query} rows={1} />;
   const changes = post && applyPending(post, entries);
-  if (post?.isRepost && variant === "feed") return post.original && !changes?.isDeleted && <Repost post={post} originalId={post.original.id} />;
+  if (post?.isRepost && variant === "feed")
+    return post.original && !changes?.isDeleted && <Repost post={post} originalId={post.original.id} />;
   if (post && changes && !changes.isDeleted) return <PostCard post={post} changes={changes} variant={variant} />;
   return (
     variant !== "feed" && (

@@ -37,7 +37,7 @@ export function PostActions({ post, changes, verification }: Props): ReactNode {
         <RepostButton post={post} changes={changes} />
         <ActionButton
           label="Quote"
-          count={post.quotes - post.reposts}
+          count={post.quotes}
           onClick={withAccount(() => openComposer({ kind: "quote", post }))}
         >
           <MessageSquareQuote />

@@ -15,18 +15,19 @@ import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
 import { toastError } from "../ui/toast.tsx";
 import { ActionButton } from "./ActionButton.tsx";
-import { concealBody } from "./content-warning.ts";
+import { concealPost } from "./content-warning.ts";
 
+const BlockDialog = lazy(() => import("../moderation/BlockDialog.tsx").catch(throwLoadError));
 const ThreadDialog = lazy(() => import("./ThreadDialog.tsx").catch(throwLoadError));
 
 type Props = { post: FeedPost; canAct: boolean; canEdit: boolean; isHidden: boolean };
 
 /** Edit and delete for the user's own post; mute, block and report for anybody else's. A thread's author controls it here. */
 export function PostMenu({ post, canAct, canEdit, isHidden }: Props): ReactNode {
-  const [dialog, setDialog] = useState<"delete" | "report" | "thread">();
+  const [dialog, setDialog] = useState<"block" | "delete" | "report" | "thread">();
   const close = () => setDialog(undefined);
   const remove = () =>
-    enqueue(`Delete “${isolate(excerpt(concealBody(post.text)))}”`, {
+    enqueue(`Delete “${isolate(excerpt(concealPost(post.text, post.contentWarning)))}”`, {
       case: "deletePost",
       value: { post: fromHex(post.id) },
     });
@@ -75,6 +76,7 @@ export function PostMenu({ post, canAct, canEdit, isHidden }: Props): ReactNode 
           <ModerationItems
             person={{ did: post.author, name: post.authorName }}
             reportLabel="Report post"
+            onBlock={() => setDialog("block")}
             onReport={() => setDialog("report")}
           />
         )}
@@ -89,6 +91,7 @@ export function PostMenu({ post, canAct, canEdit, isHidden }: Props): ReactNode 
         />
       )}
       <Suspense>{dialog === "thread" && <ThreadDialog post={post} onClose={close} />}</Suspense>
+      <Suspense>{dialog === "block" && <BlockDialog did={post.author} onClose={close} />}</Suspense>
       {dialog === "report" && <ReportDialog title="Report post" target={post.id} onClose={close} />}
     </>
   );

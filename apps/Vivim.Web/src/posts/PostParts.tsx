@@ -6,14 +6,11 @@ import { Link } from "wouter";
 import { navigate } from "wouter/use-browser-location";
 import { createStore, useStore } from "../device/store.ts";
 import { clock } from "../node/clock.ts";
-import { Mention, NameLink } from "../people/Name.tsx";
-import { Attachments } from "../pictures/Attachments.tsx";
-import { RichText } from "../text/RichText.tsx";
+import { NameLink } from "../people/Name.tsx";
 import { formatAge, formatDateTime } from "../text/format.ts";
 import { excerpt } from "../text/plain.ts";
 import { Alert } from "../ui/alert.tsx";
-import { Fold } from "./Fold.tsx";
-import { splitWarning } from "./content-warning.ts";
+import { PostContent } from "./PostContent.tsx";
 import type { Verification } from "./verification.ts";
 
 const deviceTime = createStore(Date.now());
@@ -26,7 +23,7 @@ type AuthorProps = { post: FeedPost; isStacked?: boolean; children?: ReactNode }
  * The row around them must wrap if there is a client.
  */
 export function PostAuthor({ post, isStacked, children }: AuthorProps): ReactNode {
-  const name = <NameLink did={post.author} name={post.authorName} isStacked={isStacked} />;
+  const name = <NameLink did={post.author} name={post.authorName} isAgent={post.authorIsAgent} isStacked={isStacked} />;
   if (!post.through)
     return (
       <>
@@ -91,24 +88,14 @@ export function PostBody({ post, verification, edit, textClassName, children }: 
     );
   if (post.missing)
     return <p className="text-muted-foreground italic">This node has not received the text of this post yet.</p>;
-  const { text, attachments } = edit ?? post;
-  const { warning, body } = splitWarning(text);
-  const otherMentions = post.mentions.filter((did) => !body.includes(did));
   return (
-    <Fold warning={warning} labels={post.warnings}>
-      <div className="grid grid-cols-1 gap-2">
-        <RichText text={body} language={post.language} className={textClassName} />
-        {otherMentions.length > 0 && (
-          <div className="flex flex-wrap gap-x-2 overflow-hidden text-sm">
-            {otherMentions.map((did, index) => (
-              <Mention key={index} did={did} />
-            ))}
-          </div>
-        )}
-        <Attachments attachments={attachments} />
-        {children}
-      </div>
-    </Fold>
+    <PostContent
+      content={edit ?? { ...post, warning: post.contentWarning }}
+      labels={post.warnings}
+      textClassName={textClassName}
+    >
+      {children}
+    </PostContent>
   );
 }
 

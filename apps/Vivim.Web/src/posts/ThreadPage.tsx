@@ -34,7 +34,7 @@ export function ThreadPage({ id }: { id: string }): ReactNode {
   const posts = query.data?.pages.flatMap((page) => page.posts) ?? [];
   const thread = { replies: Map.groupBy(posts, ({ replyTo }) => replyTo), pending: usePendingPosts(posts) };
 
-  if (post?.isRepost) return <Redirect to={`/post/${post.quote}`} replace />;
+  if (post?.isRepost) return <Redirect to={`/post/${post.original?.id ?? post.quote}`} replace />;
   if (getReason(query.error) === "POST_NOT_FOUND") {
     return (
       <Page title="Thread" hasBack>

@@ -1,31 +1,19 @@
-// A content warning is the first line of a text, since a document has no field for it. It mirrors
-// Vivim.Protocol/Content/ContentWarning.cs, so change both.
+// Content warnings. A public post has a field for one. In a message or a shared draft it is the text's first line.
+import { MAX_WARNING_LENGTH } from "@vivim/client/internal/protocol/document.ts";
+import { splitWarning, type WarnedText, WARNING_PREFIX } from "@vivim/client/internal/protocol/first-line.ts";
 import { cleanName, isBlank } from "../text/plain.ts";
 
-const PREFIX = "CW: ";
-
-/** The composer's limit, in code points. A reader takes a warning of any length. */
-export const MAX_WARNING_LENGTH = 200;
-
-/** `warning` is empty if the text has none, and then `body` is the whole text. */
-export type WarnedText = { warning: string; body: string };
-
-/** Separates a text's warning from its body. */
-export function splitWarning(text: string): WarnedText {
-  const [line = ""] = text.split("\n", 1);
-  const warning = line.startsWith(PREFIX) ? line.slice(PREFIX.length).trim() : "";
-  return { warning, body: warning ? text.slice(line.length).replace(/^\n+/, "") : text };
-}
+export { splitWarning };
 
 /** Puts a warning of one line before a body. */
 export function joinWarning({ warning, body }: WarnedText): string {
   if (isBlank(warning)) return body;
-  return body ? `${PREFIX}${warning}\n\n${body}` : PREFIX + warning;
+  return body ? `${WARNING_PREFIX}${warning}\n\n${body}` : WARNING_PREFIX + warning;
 }
 
-/** The warning with which a reply to a text begins. */
+/** The warning with which a reply begins. One that stood in a first line can have any length. */
 export function inheritWarning(parent: string): string {
-  return [...splitWarning(parent).warning].slice(0, MAX_WARNING_LENGTH).join("");
+  return [...parent].slice(0, MAX_WARNING_LENGTH).join("");
 }
 
 /** Says why a typed warning cannot be published, if it is too long. */
@@ -35,15 +23,19 @@ export function validateWarning(warning: string): string | undefined {
   return `A content warning has at most ${MAX_WARNING_LENGTH} characters. This one has ${length}.`;
 }
 
-/** The text to publish for a typed warning. Throws if that is too long. */
+/** A message's text for a typed warning. Throws if that is too long. */
 export function writeWarned({ warning, body }: WarnedText): string {
   const problem = validateWarning(warning);
   if (problem) throw new Error(problem);
   return joinWarning({ warning: cleanName(warning), body });
 }
 
-/** What a preview may show of a text: only its warning, if it has one. */
+/** What a preview may show of a public post: only its warning, if it has one. */
+export function concealPost(text: string, warning: string): string {
+  return warning ? WARNING_PREFIX + warning : text;
+}
+
+/** As `concealPost`, for a message. */
 export function concealBody(text: string): string {
-  const { warning } = splitWarning(text);
-  return warning ? PREFIX + warning : text;
+  return concealPost(text, splitWarning(text).warning);
 }

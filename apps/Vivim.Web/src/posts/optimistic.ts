@@ -2,7 +2,6 @@ import { toHex } from "@vivim/client/internal/protocol/encoding.ts";
 import type { Content } from "@vivim/client/internal/transactions/entry.ts";
 import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import type { PendingEntry } from "../outbox/pending.ts";
-import { isReposting } from "./reposts.ts";
 
 /** What a post will be once the user's pending actions are on the chain. */
 export type PendingChanges = {
@@ -30,7 +29,7 @@ export function applyPending(post: FeedPost, entries: PendingEntry[]): PendingCh
   let isReposted = post.ownRepost !== "";
   let repostEntry: number | undefined;
   for (const { id, action, entry } of entries) {
-    if (action.case === "post" && toHex(action.value.quote) === post.id && isReposting(action, entry.content)) {
+    if (action.case === "repost" && toHex(action.value.post) === post.id) {
       isReposted = true;
       repostEntry = id;
     }

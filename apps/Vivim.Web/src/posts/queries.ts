@@ -7,7 +7,7 @@ import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
 
 /** What decides a post's place in a list. */
-export type PostRef = Pick<FeedPost, "id" | "cursor" | "author" | "replyTo" | "timeMs" | "quote" | "isRepost">;
+export type PostRef = Pick<FeedPost, "id" | "cursor" | "author" | "replyTo" | "timeMs" | "isRepost" | "original">;
 
 /** One page of a feed. `firstCursor` is that of the first post that the node has listed. */
 export type PostPage = { posts: PostRef[]; firstCursor: string; nextPageToken: string };
@@ -24,7 +24,9 @@ export function usePost(id: string): UseQueryResult<FeedPost | null> {
     queryKey: ["post", id],
     async queryFn() {
       const { posts } = await getPosts(id);
-      return posts.find((post) => post.id === id) ?? null;
+      const post = posts.find((one) => one.id === id);
+      if (post?.original) queryClient.setQueryData(["post", post.original.id], post.original);
+      return post ?? null;
     },
     refetchInterval: ({ state: { data } }) => (data?.missing && !data.isDeleted ? MISSING_TEXT_POLL_MS : false),
   });
@@ -40,6 +42,7 @@ export async function fetchPosts(
   const pageSize = feed === FeedKind.THREAD ? THREAD_PAGE_SIZE : FEED_PAGE_SIZE;
   const request = { feed, subject, pageToken, pageSize, minHeight: getMinHeight() };
   const { posts, nextPageToken } = await social.listPosts(request, { signal });
-  for (const post of posts) queryClient.setQueryData(["post", post.id], post);
+  for (const post of posts.flatMap((one) => [one.original ?? [], one].flat()))
+    queryClient.setQueryData(["post", post.id], post);
   return { posts, firstCursor: posts[0]?.cursor ?? "", nextPageToken };
 }

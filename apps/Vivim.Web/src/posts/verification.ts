@@ -15,35 +15,9 @@ const RECHECK_MS = 3_000;
 
 /** Verifies a post, and does so again whenever the node changes what it claims. */
 export function useVerification(post: FeedPost): Verification {
-  const {
-    id,
-    author,
-    text,
-    language,
-    attachments,
-    mentions,
-    replyTo,
-    replyToAuthor,
-    quote,
-    edits,
-    isDeleted,
-    missing,
-  } = post;
-  const claims = [
-    author,
-    text,
-    language,
-    attachments,
-    mentions,
-    replyTo,
-    replyToAuthor,
-    quote,
-    edits,
-    isDeleted,
-    missing,
-  ];
+  const { id } = post;
   const { data, error } = useQuery({
-    queryKey: ["verification", id, String(post.timeMs), toHex(post.salt), claims],
+    queryKey: ["verification", id, listClaims(post)],
     async queryFn(): Promise<Verification> {
       try {
         const result = await verifyPost(device.prover, post);
@@ -58,6 +32,16 @@ export function useVerification(post: FeedPost): Verification {
     refetchInterval: (query) => (query.state.data?.state === "other-revision" ? RECHECK_MS : false),
   });
   return data ?? (error ? { state: "unavailable", reason: describeError(error) } : { state: "checking" });
+}
+
+/** All that `verifyPost` checks, in a form that JSON can hold. */
+function listClaims(post: FeedPost): unknown[] {
+  return [
+    [post.id, post.author, String(post.timeMs), post.edits, post.isDeleted, post.missing],
+    [post.replyTo, post.replyToAuthor, post.quote, post.mentions, post.isRepost],
+    [post.text, post.language, post.contentWarning, post.tags, post.card, post.attachments],
+    [toHex(post.salt), toHex(post.document), post.original && listClaims(post.original)],
+  ];
 }
 
 /** Whether the user may sign anything about the post. Without a proof, the node could show it under another's id. */

@@ -1,12 +1,13 @@
 import { parsePostId } from "@vivim/client/internal/protocol/pasted.ts";
 import { FeedKind } from "@vivim/client/protos/social_pb.js";
 import type { ResolveDomainResponse } from "@vivim/client/protos/trust_pb.js";
-import { Search, SearchX } from "lucide-react";
+import { Search, SearchX, X } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { navigate, useSearch } from "wouter/use-browser-location";
 import { Page } from "../app/Page.tsx";
 import { VerifiedDomain } from "../people/Domain.tsx";
+import { NameLink } from "../people/Name.tsx";
 import { PersonList } from "../people/PersonList.tsx";
 import { parseDomain } from "../people/domain-name.ts";
 import { usePeopleSearch } from "../people/queries.ts";
@@ -18,7 +19,7 @@ import { useDebounced } from "../ui/hooks.ts";
 import { EmptyState, QueryFallback } from "../ui/list.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { SearchBox } from "./SearchBox.tsx";
-import { getSearchHref, hasSearchTerms, type SearchTab } from "./query.ts";
+import { getSearchHref, hasSearchTerms, joinAuthor, type SearchTab, splitAuthor } from "./query.ts";
 
 const DEBOUNCE_MS = 200;
 
@@ -26,14 +27,31 @@ const DEBOUNCE_MS = 200;
 export function SearchPage({ tab }: { tab: SearchTab }): ReactNode {
   const typed = new URLSearchParams(useSearch()).get("q") ?? "";
   const query = useDebounced(typed.trim(), DEBOUNCE_MS);
+  const { author, words } = tab === "posts" ? splitAuthor(typed) : { author: undefined, words: typed };
+  const search = (text: string) => navigate(getSearchHref(text, tab), { replace: true });
   const tabs = [
-    { href: getSearchHref(typed, "people"), label: "People" },
+    { href: getSearchHref(words, "people"), label: "People" },
     { href: getSearchHref(typed, "posts"), label: "Posts" },
   ];
   return (
     <Page title="Search">
       <div className="px-4 pt-3 pb-1">
-        <SearchBox value={typed} onChange={(text) => navigate(getSearchHref(text, tab), { replace: true })} />
+        <SearchBox value={words} onChange={(text) => search(joinAuthor(author, text))} />
+        {author && (
+          <div className="flex items-center gap-1.5 ps-4 pt-2 text-sm">
+            <span className="shrink-0 text-muted-foreground">Posts by</span>
+            <NameLink did={author} />
+            <Button
+              size="icon"
+              variant="ghost"
+              className="size-8"
+              aria-label="Search everybody's posts"
+              onClick={() => search(words)}
+            >
+              <X />
+            </Button>
+          </div>
+        )}
       </div>
       <Tabs label="Results" tabs={tabs} current={getSearchHref(typed, tab)} />
       <Results tab={tab} query={query} />

@@ -12,7 +12,7 @@ const INDEX = "/index.html";
 
 /** The first segments of the app's views, as in Vivim.Gateway/Callers/WebRoutes.cs. Any other page is the node's. */
 const VIEW =
-  /^\/($|(public|search|notifications|friends|join|sign-in|outbox|settings|profile|post|operate|chat|govern|bookmarks|connect)(\/|$))/;
+  /^\/($|(public|search|notifications|friends|join|sign-in|outbox|settings|profile|post|tag|operate|chat|govern|bookmarks|connect)(\/|$))/;
 
 let ownName: string | undefined;
 

@@ -1,7 +1,6 @@
 import { type ReactNode, useLayoutEffect, useMemo, useRef, useState } from "react";
-import { Link } from "wouter";
 import { Mention } from "../people/Name.tsx";
-import { getSearchHref } from "../search/query.ts";
+import { TagLink } from "../tags/TagLink.tsx";
 import { cn } from "../ui/cn.ts";
 import { type Segment, splitText } from "./segments.ts";
 
@@ -48,11 +47,7 @@ function renderSegment(segment: Segment, index: number): ReactNode {
     case "mention":
       return <Mention key={index} did={segment.did} />;
     case "hashtag":
-      return (
-        <Link key={index} href={getSearchHref(segment.text, "posts")} className="link">
-          {segment.text}
-        </Link>
-      );
+      return <TagLink key={index} sign={segment.text[0]} tag={segment.text.slice(1)} />;
     case "link":
       return (
         <a key={index} href={segment.href} dir="ltr" target="_blank" rel="noreferrer nofollow" className="link">

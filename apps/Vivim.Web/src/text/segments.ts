@@ -1,5 +1,6 @@
 // Finds the links, mentions and hashtags in a text.
 import { MENTION } from "@vivim/client/internal/posts/mentions.ts";
+import { findHashtags } from "@vivim/client/internal/protocol/hashtags.ts";
 import { findLinks, type WebLink } from "./links.ts";
 import { neutralizeBidi } from "./plain.ts";
 
@@ -9,13 +10,6 @@ export type Segment =
   | ({ kind: "link" } & WebLink)
   | { kind: "mention"; did: string }
   | { kind: "hashtag"; text: string };
-
-/**
- * Captures a hashtag. It needs a letter, so "#1" is none, and may hold the joiners of Persian and Indic words.
- * Only Latin letters and digits rule one out by preceding it, as in "C#", since other scripts may use no spaces.
- */
-const HASHTAG =
-  /(?<![\p{Script=Latin}\d_&/#])([#＃](?=[\p{N}_]*\p{L})(?:[\p{L}\p{M}\p{N}_]|[\u200c\u200d](?=[\p{L}\p{M}]))+)/u;
 
 /** Splits a text into plain runs, web links, mentions and hashtags. */
 export function splitText(source: string): Segment[] {
@@ -38,8 +32,12 @@ function splitMentions(text: string): Segment[] {
 }
 
 function splitHashtags(text: string): Segment[] {
-  return text.split(HASHTAG).flatMap((part, index): Segment[] => {
-    if (index % 2 === 1) return [{ kind: "hashtag", text: part }];
-    return part ? [{ kind: "text", text: part }] : [];
-  });
+  const segments: Segment[] = [];
+  let position = 0;
+  for (const { start, end } of findHashtags(text)) {
+    if (start > position) segments.push({ kind: "text", text: text.slice(position, start) });
+    segments.push({ kind: "hashtag", text: text.slice(start, end) });
+    position = end;
+  }
+  return position < text.length ? [...segments, { kind: "text", text: text.slice(position) }] : segments;
 }

@@ -84,7 +84,7 @@ test("a wave's proposal shows its posts as text, and an agent's post shows its m
   await node.cli("agents", "start", "herald");
   await expect(async () => {
     await page.goto("/");
-    await expect(page.getByRole("article").filter({ hasText: "opens at nine" })).toContainText("herald [AI]", {
+    await expect(page.getByRole("article").filter({ hasText: "opens at nine" })).toContainText("herald AI", {
       timeout: 3_000,
     });
   }).toPass({ timeout: 60_000 });

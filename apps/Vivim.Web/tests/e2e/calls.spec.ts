@@ -336,6 +336,7 @@ test("a stranger does not ring, and a blocked person does not either @soak", asy
 
   await ben.goto(`/profile/${await readDid(ann)}`);
   await choose(ben, "Profile options", "Block account");
+  await ben.getByRole("alertdialog").getByRole("button", { name: "Block" }).click();
   await expect(ben.getByText(/^Blocked /)).toBeVisible();
   await findButton(ann, "Start an audio call").click();
   await expect(findCall(ann)).toContainText("Calling…");

@@ -55,6 +55,7 @@ test("a browser heals a circle after its cluster's database is restored, and fol
     const chat = page.url();
     await page.goto(`/profile/${eveDid}`);
     await choose(page, "Profile options", "Block account");
+    await page.getByRole("alertdialog").getByRole("button", { name: "Block" }).click();
     await expect(page.getByText("You can undo this in Settings")).toBeVisible();
     await page.goto(chat);
     await expect(log).toContainText("Secret of the lost time");

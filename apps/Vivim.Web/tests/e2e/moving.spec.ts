@@ -152,6 +152,7 @@ test("an export takes a browser's history and circles to another operator @soak"
     await expect(before.getByRole("main", { name: "Bookmarks" })).toContainText("Worth keeping");
     await before.goto(`/profile/${pest}`);
     await choose(before, "Profile options", "Block account");
+    await before.getByRole("alertdialog").getByRole("button", { name: "Block" }).click();
     await expect(before.getByText("You can undo this in Settings")).toBeVisible();
   });
 

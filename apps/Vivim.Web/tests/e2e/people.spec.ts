@@ -119,6 +119,7 @@ test("a report reaches the chain, and mutes and blocks can be undone @soak", asy
     { hide: "Block account", undo: "Unblock" },
   ]) {
     await chooseOption(post, hide);
+    if (undo === "Unblock") await findButton(reader.getByRole("alertdialog"), "Block").click();
     await expect(post).toBeHidden();
     await openView(reader, "Settings");
     await findButton(findRow(reader, "Gustav"), undo).click();

@@ -194,6 +194,16 @@ test("an account posts, proves, sends files, and gets errors by their reason", a
   expect(await ben.client.proveFollow(ben.did, ann.did)).toBe(true);
   expect(await (await ben.client.download(post.attachments[0]!.cid)).bytes()).toEqual(bytes);
 
+  const repost = await ben.repost(id);
+  await ann.setProfile({ name: "Ann Author", isAgent: true });
+  await ann.post("#Tea again", { replyTo: repost.id, warning: "Drinks", tags: ["kettle"] });
+  const [tagged] = (await ann.client.listPosts({ tag: "kettle" })).posts;
+  expect(tagged).toMatchObject({ replyTo: id, contentWarning: "Drinks", tags: ["kettle", "Tea"], authorIsAgent: true });
+  const reposted = await ann.client.getPost(repost.id);
+  expect(reposted).toMatchObject({ isRepost: true, original: { id, reposts: 1, quotes: 0 } });
+  for (const one of [tagged, reposted]) expect((await ann.client.verifyPost(one!)).state).toBe("verified");
+  await expect(ben.post("", { quote: id })).rejects.toMatchObject({ reason: "ALREADY_REPOSTED" });
+
   await ann.messages.send(ben.did, "Privately", { files: [file], lifetimeMs: 600_000 });
   const [message] = await receiveUntil(ben, "Privately");
   expect(await (await ben.messages.download(message!.attachments[0]!)).bytes()).toEqual(bytes);

@@ -35,7 +35,7 @@ test("a warning folds a post, survives a reload and an edit, and passes to a rep
   await expect(post).toContainText("Eight legs in the bath");
   await expect(post.getByRole("img")).toHaveCount(1);
   const feed = await page.request.get(`/v1/posts?feed=FEED_KIND_PROFILE&subject=${await readDid(page)}`);
-  expect((await feed.json()).posts[0].text).toBe("CW: Spiders\n\nEight legs in the bath");
+  expect((await feed.json()).posts[0]).toMatchObject({ contentWarning: "Spiders", text: "Eight legs in the bath" });
 
   await chooseOption(post, "Edit post");
   await expect(page.getByLabel("Post text")).toHaveValue("Eight legs in the bath");
@@ -55,7 +55,9 @@ test("quotes, notifications, bookmarks and private posts are folded, and a draft
   const [page, reader] = await Promise.all([join("Xaver Lenz"), join("Yara Dunn")]);
   const main = reader.getByRole("main");
   await findButton(page, "New post").click();
-  await submitText(page, `CW: Spoiler\nThe butler, @${await readDid(reader)}`);
+  await findButton(page, "Add a content warning").click();
+  await page.getByRole("textbox", { name: "Content warning" }).fill("Spoiler");
+  await submitText(page, `The butler, @${await readDid(reader)}`);
   await openView(reader, "Notifications");
   await expect(findRow(reader, "mentioned you")).toContainText("Spoiler");
   await expect(main).not.toContainText("butler");

@@ -58,6 +58,7 @@ async function storeExtras(
   const blocked = await registerAtCli(node, "pest");
   await ann.goto(`/profile/${blocked}`);
   await choose(ann, "Profile options", "Block account");
+  await ann.getByRole("alertdialog").getByRole("button", { name: "Block" }).click();
   await expect(ann.getByText("You can undo this in Settings")).toBeVisible();
 
   const mutedWord = "spoiler";

@@ -44,7 +44,7 @@ import { HandOverDialog, type Task } from "./HandOverDialog.tsx";
 import { RenameDialog } from "./RenameDialog.tsx";
 import { SearchDialog } from "./SearchDialog.tsx";
 import { TimerDialog } from "./TimerDialog.tsx";
-import { BlockDialog, DeleteDialog, LeaveDialog, setBlocked } from "./dialogs.tsx";
+import { BlockDialog, DeleteDialog, LeaveDialog, unblockContact } from "./dialogs.tsx";
 
 /** An open chat. It has no `conversation` before its first message, or while it is blocked or declined. */
 export type Chat = {
@@ -138,7 +138,7 @@ function listItems({ id, conversation, settings, canWrite, contact }: Chat, onMe
       conversation && (isArchived ? ["Unarchive", ArchiveRestore, archive] : ["Archive", Archive, archive]),
       ["Delete chat", Trash2, "delete"],
       findCircle(id) && role >= CircleRole.MEMBER && ["Leave the circle", LogOut, "leave"],
-      contact && (isBlocked ? ["Unblock", Ban, () => setBlocked(contact, false)] : ["Block", Ban, "block"]),
+      contact && (isBlocked ? ["Unblock", Ban, () => unblockContact(contact)] : ["Block", Ban, "block"]),
       contact && ["Report", Flag, "report"],
     ],
   ];

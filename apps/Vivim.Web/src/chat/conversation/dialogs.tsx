@@ -3,37 +3,34 @@ import { listJoined, roleOf } from "@vivim/client/internal/messages/circles/rost
 import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
 import { answerContact, changeCircle, sync } from "@vivim/client/internal/messages/operations.ts";
 import { CircleKind, CircleRole, type Roster, RosterAction } from "@vivim/client/protos/circle_pb.js";
-import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import type { ReactNode } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { requireSession } from "../../device/device.ts";
 import { getMessageDevice } from "../../messages/device.ts";
-import { setPreference } from "../../moderation/preferences.ts";
+import PersonBlockDialog from "../../moderation/BlockDialog.tsx";
+import { unblock } from "../../moderation/blocks.ts";
+import { getCachedName } from "../../people/queries.ts";
 import { requestSync } from "../../sync/background.ts";
 import { deleteChat } from "../../sync/chats.ts";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
-import { usePersonLabel } from "../ChatIdentity.tsx";
 import { discardDraft } from "../drafts.ts";
 
 type Closing = { onClose: () => void };
 
-/** Sets or lifts a block. The mailbox then hides the person's conversation, or lists it again. */
-export async function setBlocked(person: string, isBlocked: boolean): Promise<void> {
-  await setPreference(PreferenceKind.BLOCK, person, isBlocked ? "on" : "");
-  sync(getMessageDevice()).catch(console.warn);
+/** Lifts a block. */
+export async function unblockContact(did: string): Promise<void> {
+  await unblock({ did, name: getCachedName(did) ?? "" });
+  syncMailbox();
 }
 
 /** Asks before a block. */
 export function BlockDialog({ person, onClose }: Closing & { person: string }): ReactNode {
-  return (
-    <ConfirmDialog
-      title={`Block ${usePersonLabel(person)}?`}
-      description="You get no messages or calls from them, in circles either, and your chat with them leaves the list. What they send during the block is lost, even if you unblock them later. They are not told."
-      confirmLabel="Block"
-      onConfirm={() => setBlocked(person, true)}
-      onClose={onClose}
-    />
-  );
+  return <PersonBlockDialog did={person} onBlocked={syncMailbox} onClose={onClose} />;
+}
+
+/** The mailbox hides a blocked person's conversation, and lists it again after the block. */
+function syncMailbox(): void {
+  sync(getMessageDevice()).catch(console.warn);
 }
 
 /** Asks before a stranger's request or an invitation is declined. */

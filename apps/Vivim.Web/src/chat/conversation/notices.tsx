@@ -15,7 +15,7 @@ import { Button } from "../../ui/button.tsx";
 import { PersonName } from "../ChatIdentity.tsx";
 import { ReportPersonDialog } from "../report/ReportPersonDialog.tsx";
 import type { Chat } from "./ConversationMenu.tsx";
-import { BlockDialog, DeclineDialog, setBlocked } from "./dialogs.tsx";
+import { BlockDialog, DeclineDialog, unblockContact } from "./dialogs.tsx";
 
 /** A line or a box that the user can close. */
 export function Closable({
@@ -83,7 +83,7 @@ export function OutsiderNote({ conversation }: { conversation: Conversation | un
 
 /** Stands in the place of the text box while the user blocks the other person. */
 export function BlockedNote({ person }: { person: string }): ReactNode {
-  const unblock = useAct({ mutationFn: () => setBlocked(person, false) });
+  const unblock = useAct({ mutationFn: () => unblockContact(person) });
   return (
     <div className="grid grid-cols-1 justify-items-center gap-2 rounded-2xl bg-muted p-3 text-center text-sm">
       <p>

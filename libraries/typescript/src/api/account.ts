@@ -147,10 +147,10 @@ export class Account {
   }
 
   /** Publishes a post. Each DID in its text is a mention. A quote with nothing of its own is a repost. */
-  post(text: string, options: PostOptions = {}): Promise<Receipt> {
+  post(text: string, input: PostOptions = {}): Promise<Receipt> {
     return this.#run(async () => {
-      const { replyTo, quote, card } = options;
-      const content = await createPostContent(text, options);
+      const { replyTo, quote, card } = input;
+      const content = await createPostContent(text, input);
       const { attachments, warning, tags, mentions } = content;
       const hasBody = content.text.trim() || attachments.length > 0;
       requireArgument(hasBody || quote, "A post needs a text, a file or a quote.");
@@ -192,7 +192,10 @@ export class Account {
     return this.submit({ case: "unfollow", value: { followee: requireDid(did) } });
   }
 
-  /** Replaces the profile. Of a plain text, the first line is the name, and the rest describes the account. */
+  /** Replaces the profile. */
+  setProfile(profile: ProfileInput, avatar?: FileInput): Promise<Receipt>;
+  /** Replaces the profile. The text's first line is the name, and the rest describes the account. */
+  setProfile(text: string, avatar?: FileInput): Promise<Receipt>;
   setProfile(profile: ProfileInput | string, avatar?: FileInput): Promise<Receipt> {
     return this.#run(async () => {
       const content = await createProfileContent(profile, avatar);
@@ -273,7 +276,7 @@ export class Account {
     }
     if (invitation)
       await createClient(Residents, this.client.transport).moveIn({ invitation: parseInvitation(invitation) });
-    if (recoveryKey && name) await this.setProfile(isAgent ? { name, isAgent } : name);
+    if (recoveryKey && name) await (isAgent ? this.setProfile({ name, isAgent }) : this.setProfile(name));
     if (!device || usesMessages(device)) await sync(this.#device, "if-missing");
     await this.#update({ recoveryKey: undefined, isReady: true });
   }

@@ -7,8 +7,7 @@ export const getVersion = (): string => test.info().project.name;
 
 /** Starts the release's node on a new chain. */
 export async function startNode(settings = ""): Promise<TestNode> {
-  const node = new TestNode(settings);
-  node.programs = locateRelease(getVersion());
+  const node = new TestNode(settings, undefined, locateRelease(getVersion()));
   await node.start();
   return node;
 }

@@ -14,6 +14,9 @@ const TIMEOUT_MS = 90_000;
 
 const DEFAULT_SETTINGS = `genesis.block-interval = 250ms, names = "insecure.test"`;
 
+/** No test's post makes its node call a site. Releases before 0.3.0 refuse this setting. */
+const NO_LINK_CARDS = "feeds.link-cards = off";
+
 /** The node reads every VIVIM_ variable as a setting. */
 const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("VIVIM_")));
 
@@ -54,17 +57,19 @@ export class TestNode {
   readonly folder = mkdtempSync(join(tmpdir(), "vivim-web-"));
   /** What the node has printed since it last started. */
   log = "";
-  /** What the next start and the next command run. */
-  programs = CURRENT;
+  /** What the node and the commands run. */
+  readonly programs: Programs;
   readonly #site: Site;
   #httpPort = 0;
   #grpcUrl = "";
   #process: ChildProcess | undefined;
 
   /** `settings` is HOCON within `vivim { }`. */
-  constructor(settings = "", site = LOOPBACK) {
+  constructor(settings = "", site = LOOPBACK, programs = CURRENT) {
     this.#site = site;
-    writeFileSync(join(this.folder, "node.conf"), `vivim {${DEFAULT_SETTINGS}\n${settings}\n}\n`);
+    this.programs = programs;
+    const defaults = programs === CURRENT ? `${DEFAULT_SETTINGS}, ${NO_LINK_CARDS}` : DEFAULT_SETTINGS;
+    writeFileSync(join(this.folder, "node.conf"), `vivim {${defaults}\n${settings}\n}\n`);
   }
 
   /** The origin of the app. It stays the same across restarts. */

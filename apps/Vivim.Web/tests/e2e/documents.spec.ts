@@ -51,9 +51,9 @@ test("an edit adds and removes a mention, and a quote stays one while an empty o
     await expectVerified(findPost(reader, "I may answer"));
     await chooseOption(own, "Edit post");
     await submitText(page, "only words for nobody");
+    await expect.poll(async () => (await readNewest(page)).mentions ?? []).toEqual([]);
     await expectVerified(own);
     await expect(own).not.toContainText("Jonas");
-    expect((await readNewest(page)).mentions ?? []).toEqual([]);
   });
 
   await test.step("a quote without a comment is a repost, once", async () => {
@@ -206,11 +206,11 @@ test("only the node fetches a link's card, only for a public post, and the write
   await page.getByLabel("Audience").selectOption("friends");
   await submitText(page, `For friends http://${host}/private`);
   await findButton(page, "New post").click();
-  await page.getByLabel("Post text").fill(`Read this http://${host}/herons`);
+  await page.getByLabel("Post text").fill(`Worth a look http://${host}/herons`);
   await expect(dialog.getByRole("link", { name: "They stand still." })).toContainText(host);
   await inspect(page, "card");
   await findButton(dialog, "Post").click();
-  const post = findPost(page, "Read this");
+  const post = findPost(page, "Worth a look");
   await expectVerified(post);
   const card = post.getByRole("link", { name: `${host} Herons They stand still.` });
   await expect(card).toHaveAttribute("href", `http://${host}/herons`);

@@ -1,7 +1,7 @@
 // Deleting an account, and restoring it.
 import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
-import { unzipSync } from "fflate";
+import { strFromU8, unzipSync } from "fflate";
 import { createAccount, expect, readDid, test } from "./fixtures.ts";
 import {
   addDevice,
@@ -26,6 +26,14 @@ async function openQuestion(page: Page): Promise<void> {
   await findButton(findSettings(page), "Delete…").click();
 }
 
+/** Returns the texts of the export that the question offers, by their paths. */
+async function exportFromQuestion(page: Page): Promise<Record<string, string>> {
+  const button = findButton(page.getByRole("alertdialog"), "Download export");
+  const [download] = await Promise.all([page.waitForEvent("download"), button.click()]);
+  const files = Object.entries(unzipSync(readFileSync(await download.path())));
+  return Object.fromEntries(files.map(([path, bytes]) => [path.replace("vivim-account/", ""), strFromU8(bytes)]));
+}
+
 async function confirmDeletion(page: Page): Promise<void> {
   await expect(findButton(page, "Delete my account")).toBeDisabled();
   await page.getByLabel("Type “delete” to confirm").fill("Delete");
@@ -40,6 +48,9 @@ test("a person deletes their account, and the recovery code restores its posts a
   await page.goto("/join");
   await expect(page.getByText("stay on a public chain for ever")).toBeVisible();
   const [code, penPal] = await Promise.all([createAccount(page, "Lena Leaver"), registerAtCli(node, "leaver-pal")]);
+  await page.goto(`/profile/${penPal}`);
+  await findButton(page.getByRole("region", { name: "About" }), "Follow").click();
+  await openView(page, "Home");
   await publish(page, "Before I go");
   await page.goto(`/chat/${penPal}`);
   await say(page, "Keep this");
@@ -48,6 +59,12 @@ test("a person deletes their account, and the recovery code restores its posts a
   await openQuestion(page);
   await expect(page.getByRole("alertdialog")).toContainText(/Erased after 72 hours.*on the chain for ever/);
   await expect(page.getByRole("alertdialog").getByRole("status")).toBeHidden();
+  // No key will be left to open the encrypted messages.
+  const files = await exportFromQuestion(page);
+  expect(files["index.html"]).toMatch(
+    new RegExp(`Posts \\(1\\).*<time.*Before I go.*Following \\(1\\).*${penPal}`, "s"),
+  );
+  expect(Object.entries(files).find(([path]) => path.startsWith("messages/"))?.[1]).toMatch(/<time.*Keep this/s);
   await confirmDeletion(page);
   const databases = await page.evaluate(async () => (await indexedDB.databases()).map(({ name }) => name));
   expect(databases.join()).not.toMatch(/messages|replica/);
@@ -82,12 +99,6 @@ test("the question names what is lost, and another device undoes the deletion @s
   await expect(question).toContainText(/Your 12 .* will be lost for good/);
   await expect(question.getByRole("listitem")).toContainText("Rowing");
   await inspect(page, "question");
-  const [download] = await Promise.all([
-    page.waitForEvent("download"),
-    findButton(question, "Download export").click(),
-  ]);
-  // No key will be left to open the encrypted messages.
-  expect(Object.keys(unzipSync(readFileSync(await download.path())))).toContain("vivim-account/messages.json");
   await page.setViewportSize(PHONE.viewport);
   await inspect(page, "question-phone");
   await confirmDeletion(page);

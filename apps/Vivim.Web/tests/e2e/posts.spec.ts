@@ -111,6 +111,12 @@ test("a post written while the node is down is sent once, despite a double click
   });
   await expect(findPost(page, "During the outage")).toContainText("Waiting to send");
   await expect(findPost(otherTab, "During the outage")).toContainText("Waiting to send");
+  // The same words once more are another post.
+  for (const count of [1, 2]) {
+    await findButton(page, "New post").click();
+    await submitText(page, "Goal!");
+    await expect(findPost(page, "Goal!")).toHaveCount(count);
+  }
 
   // The node takes the transaction, but the sending tab closes before it learns of that.
   const submitted = Promise.withResolvers<unknown>();
@@ -122,5 +128,5 @@ test("a post written while the node is down is sent once, despite a double click
   // The outbox sends in order, so a duplicate would come before this post.
   await publish(otherTab, "After the outage");
   await otherTab.reload();
-  await expect(otherTab.getByRole("article")).toHaveText([/After/, /During/, /Before/]);
+  await expect(otherTab.getByRole("article")).toHaveText([/After/, /Goal/, /Goal/, /During/, /Before/]);
 });

@@ -130,7 +130,7 @@ export async function setHidden(page: Page, isHidden: boolean): Promise<void> {
 type Approver = Page | { did: string; approve: (request: string) => Promise<unknown> };
 
 /** Signs a blank page in as a further device. */
-export async function addDevice(approver: Approver, page: Page): Promise<void> {
+export async function addDevice(approver: Approver, page: Page, name = "phone"): Promise<void> {
   const did = "did" in approver ? approver.did : await readDid(approver);
   await page.goto("/sign-in/approval");
   await page.getByLabel("Your name or DID").fill(did);
@@ -142,7 +142,7 @@ export async function addDevice(approver: Approver, page: Page): Promise<void> {
     await approver.goto("/settings");
     await findButton(approver, "Approve a device").click();
     await approver.getByLabel("Device request").fill(request);
-    await approver.getByLabel("Device name").fill("phone");
+    await approver.getByLabel("Device name").fill(name);
     await findButton(approver, "Approve").click();
   }
   await expect(page).toHaveURL("/");

@@ -26,6 +26,7 @@ using Vivim.Chain.Queries;
 using Vivim.Chain.Trust.Queries;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
+using Vivim.Social.LinkCards;
 using Vivim.Social.Messaging.Calls;
 using Vivim.Social.Messaging.Delegates;
 using Vivim.Social.Messaging.Queries;
@@ -107,6 +108,7 @@ public sealed class AgentsPart : INodePart
         offers.Require<ISocialReader>(),
         offers.Require<IPostIndex>(),
         offers.Require<IPostFileStore>(),
+        offers.Require<LinkCardFetcher>(),
         offers.Require<IMessaging>(),
         offers.Require<IMessenger>(),
         offers.Require<IFriendRequests>());

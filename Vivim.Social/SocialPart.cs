@@ -16,6 +16,7 @@ using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Content.Sources;
 using Vivim.Social.Content.Workers;
 using Vivim.Social.Feeds;
+using Vivim.Social.LinkCards;
 using Vivim.Social.Projections;
 using Vivim.Social.Review;
 using Vivim.Social.Tables;
@@ -43,7 +44,12 @@ public sealed class SocialPart : INodePart
     };
 
     /// <inheritdoc/>
-    public void CheckSettings(SettingsReader settings) => _ = (ContentSettings.From(settings), FeedSettings.From(settings));
+    public void CheckSettings(SettingsReader settings)
+    {
+        ContentSettings.From(settings);
+        FeedSettings.From(settings);
+        LinkCardSettings.From(settings);
+    }
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
@@ -136,7 +142,9 @@ public sealed class SocialPart : INodePart
         StartSharing(node, content, store, texts);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
         var people = node.Offers.Add(new PeopleQueries(store, queries) { FindRequests = node.Offers.Find<IFriendRequests> });
-        var preferences = node.Offers.Add(node.Own(StartPreferences(node, stores, settings, labelers)));
+        var preferences = node.Offers.Add(node.Own(StartPreferences(node, stores, store, settings, labelers)));
+        node.Offers.Add(new PostAdmission(chain, stores, store));
+        node.Offers.Add(node.Own(new LinkCardFetcher(LinkCardSettings.From(node.Settings), clock, node.Measure("link-cards"))));
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add(new PersonLabels(store));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
@@ -157,19 +165,27 @@ public sealed class SocialPart : INodePart
     }
 
     private static Preferences StartPreferences(
-        PartContext node, ContentStores stores, FeedSettings settings, FollowedLabelers labelers)
+        PartContext node, ContentStores stores, FeedStore store, FeedSettings settings, FollowedLabelers labelers)
     {
-        if (node.Pools is null) return new Preferences(stores, settings, labelers);
+        var blocks = node.Own(new PrivateBlocks(stores, store));
+        node.StartLoop(blocks.Loop);
+        if (node.Pools is null) return new Preferences(stores, settings, labelers) { Blocks = blocks };
 
         var cache = new PreferenceCache(stores);
         var notices = new PreferenceNotices(
             node.Peers,
             () => Members(node.System).Select(member => member.Id).Distinct(),
-            cache.Invalidate,
+            Invalidate,
             node.Measure("preference-notices"),
             node.Clock);
         node.StartLoop(cache.Loop);
-        return new Preferences(stores, settings, labelers) { Cache = cache, Notices = notices };
+        return new Preferences(stores, settings, labelers) { Cache = cache, Notices = notices, Blocks = blocks };
+
+        void Invalidate(string owner, Protocol.V1.PreferenceKind kind)
+        {
+            cache.Invalidate(owner);
+            if (kind == Protocol.V1.PreferenceKind.Block) blocks.Invalidate(owner);
+        }
     }
 
     /// <summary>Starts what brings other operators' texts and files here.</summary>

@@ -1,6 +1,7 @@
 using Vivim.Actors.Settings;
 using Vivim.Agents.Ai.Calls;
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
@@ -67,7 +68,7 @@ internal sealed class AgentSection(SettingsReader reader, string name)
             WakesOn = ReadChoices("wakes-on", () => Events.Keys).ConvertAll(kind => Events[kind]),
             MaxSteps = (int)reader.Number(Key("max-steps"), 1, 50),
             MaxTurns = (int)reader.Number(Key("max-turns"), 1, 1_000),
-            DisplayName = ReadLine("display-name", AiMark.MaxNameLength) is { Length: > 0 } given ? given : name,
+            DisplayName = ReadLine("display-name", Document.MaxNameLength) is { Length: > 0 } given ? given : name,
             About = ReadLine("about", MaxAboutLength),
         };
         if (definition is { WakesOn.Count: 0 } or { IsCustom: true, IsOnDemand: false }) return definition;

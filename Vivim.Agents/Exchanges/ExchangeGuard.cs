@@ -85,7 +85,7 @@ internal sealed class ExchangeGuard(IChain chain, ISocialReader social, IPostInd
             found.Add(new Addressee(quoted.Author, quoted));
         }
 
-        foreach (var person in PostTools.FindMentions(call.Arguments).Select(Did.Parse))
+        foreach (var person in PostTools.FindMentions(call.Arguments))
         {
             if (found.Exists(one => one.Person == person)) continue;
             found.Add(new Addressee(person, await FindNewestPost(call, person, cancellation)) { IsOnlyMentioned = true });
@@ -94,7 +94,7 @@ internal sealed class ExchangeGuard(IChain chain, ISocialReader social, IPostInd
         var others = found.Where(one => one.Person != call.Reader.Person).DistinctBy(one => one.Person).ToList();
         if (others.Count == 0) return others;
         var profiles = await social.GetProfiles(call.Reader, others.ConvertAll(one => one.Person), cancellation);
-        return [.. others.Zip(profiles, (one, profile) => one with { IsAi = AiMark.IsOn(profile.Name) })];
+        return [.. others.Zip(profiles, (one, profile) => one with { IsAi = profile.IsAgent })];
     }
 
     private async Task<PostRecord?> FindNewestPost(SocialCall call, Did author, CancellationToken cancellation)

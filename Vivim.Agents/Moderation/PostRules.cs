@@ -9,10 +9,8 @@ internal static class PostRules
     /// <summary>The policy version of a label that the rules back. A model's or a person's judgement has 0.</summary>
     public const uint PolicyVersion = 1;
 
-    /// <summary>Joins the post's text and its alt texts.</summary>
-    public static string JoinTexts(this IndexedPost post) => post.Document is { } document
-        ? string.Join('\n', document.Captions.Select(caption => caption.Alt).Prepend(document.Text))
-        : "";
+    /// <summary>Joins all texts of the post.</summary>
+    public static string JoinTexts(this IndexedPost post) => string.Join('\n', post.Document?.ListTextsWithAlts() ?? []);
 
     public static List<Violation> Examine(this ModerationCore rules, IndexedPost post) =>
         rules.Examine(new PostText(post.JoinTexts()), post.Record.Mentions.Count);

@@ -75,7 +75,7 @@ internal sealed class AgentDescriber(AgentRuntime runtime, Reasoner reasoner, Pr
         agent.Weight = definition.Weight;
         agent.ModelFailure = profile.FindModelFailure(tables);
         agent.WakesOn.AddRange(definition.WakesOn.Select(kind => KebabCase.Of($"{kind}")));
-        agent.PublicName = ProfilePublisher.IsPublic(definition) ? AiMark.CreateName(definition) : "";
+        agent.PublicName = ProfilePublisher.IsPublic(definition) ? definition.DisplayName : "";
         return agent;
     }
 

@@ -92,8 +92,12 @@ internal sealed class ProfilePublisher(
     }
 
     /// <summary>It has no salt, which only keeps a deleted text from being guessed.</summary>
-    private static byte[] CreateDocument(AgentDefinition agent, Did did, ulong nonce) =>
-        new Document(did, nonce, Salt: default, AiMark.CreateProfile(agent), Language: "", Captions: []).ToBytes();
+    private static byte[] CreateDocument(AgentDefinition agent, Did did, ulong nonce)
+    {
+        var about = $"This account is an AI agent.\n{agent.About}".TrimEnd();
+        return new Document(did, nonce, Salt: default, about, Language: "", Captions: []) { Name = agent.DisplayName, IsAgent = true }
+            .ToBytes();
+    }
 
     private static bool Shows(Revision revision, AgentDefinition agent, Did did) =>
         revision.Files.Document == Cid.Of(CidCodec.Raw, CreateDocument(agent, did, revision.Nonce));

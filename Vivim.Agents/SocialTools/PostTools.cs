@@ -1,38 +1,37 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
 using Vivim.Chain.Queries;
+using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Input;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Media;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
+using Vivim.Social.Feeds;
+using Vivim.Social.LinkCards;
 using static Vivim.Agents.SocialTools.ToolArguments;
 
 namespace Vivim.Agents.SocialTools;
 
 /// <summary>The tools that store files, and publish and delete posts.</summary>
-internal sealed partial class PostTools(IChain chain, IPostFileStore files, DurableSender sender)
+internal sealed class PostTools(IChain chain, ISocialReader social, IPostFileStore files, LinkCardFetcher cards, DurableSender sender)
 {
     private const int MaxMentions = 16;
     private const string KeepMetadata = "keep_metadata";
 
     private static readonly object KeepMetadataSchema =
         new { type = "boolean", description = "Publishes the file's GPS position and author. Only if the user asks." };
-
-    /// <summary>A DID within a word or an address is no mention.</summary>
-    [GeneratedRegex(@"(?<![\w/=])(?<did>did:vivim:b[a-z2-7]{51}[aq])(?![a-z2-7])", RegexOptions.None, 1_000)]
-    private static partial Regex Mention { get; }
 
     public IEnumerable<SocialTool> Create()
     {
@@ -67,8 +66,7 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
     }
 
     /// <summary>Finds the DIDs that the text of a <c>create_post</c> mentions.</summary>
-    public static IEnumerable<string> FindMentions(ToolArguments arguments) =>
-        Mention.Matches(arguments.GetText("text")).Select(match => match.Value).Distinct();
+    public static List<Did> FindMentions(ToolArguments arguments) => Mentions.Find(arguments.GetText("text"), needsSign: false);
 
     private static void ValidatePost(ToolArguments arguments)
     {
@@ -80,7 +78,7 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
         }
 
         if (attachments.DistinctBy(ReadCid).Count() < attachments.Count) throw Reject("attachments", "different files");
-        if (CreateAction(arguments).Mentions.Count > MaxMentions)
+        if (document.Mentions.Count > MaxMentions)
         {
             throw Reject("text", $"without more than {MaxMentions} mentions");
         }
@@ -97,15 +95,12 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
 
     /// <returns>A document that still lacks its author, nonce and salt.</returns>
     private static Document CreateDocument(ToolArguments arguments, List<Caption> captions) =>
-        new(Author: default, Nonce: 0, Salt: default, ReadText(arguments, "text"), arguments.GetText("language"), captions);
-
-    /// <returns>A post that still lacks its files.</returns>
-    private static Post CreateAction(ToolArguments arguments) => new()
-    {
-        Mentions = { FindMentions(arguments) },
-        ReplyTo = ByteString.CopyFrom(arguments.FindPost("reply_to")?.ToArray() ?? []),
-        Quote = ByteString.CopyFrom(arguments.FindPost("quote")?.ToArray() ?? []),
-    };
+        new(Author: default, Nonce: 0, Salt: default, ReadText(arguments, "text"), arguments.GetText("language"), captions)
+        {
+            Warning = arguments.GetText("warning").Trim(),
+            Tags = Hashtags.Find($"{arguments.GetText("warning")}\n{arguments.GetText("text")}"),
+            Mentions = FindMentions(arguments),
+        };
 
     /// <summary>A document allows no carriage return.</summary>
     private static string ReadText(ToolArguments arguments, string name) =>
@@ -154,6 +149,7 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
             ReceiptCode.Ok => new { Post = $"{sent.Id}" },
             ReceiptCode.PostUnknown => throw new NothingDoneException("the post to reply to or quote does not exist"),
             ReceiptCode.PostDeleted => throw new NothingDoneException("the post to reply to or quote is deleted"),
+            ReceiptCode.Blocked => throw new NothingDoneException("a person whom the post addresses blocks the user"),
             ReceiptCode.PersonUnknown => throw new NothingDoneException("a mentioned person is not registered"),
             _ => throw sent.ToFailure(),
         };
@@ -166,16 +162,43 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
         List<Caption> captions = [];
         foreach (var file in attachments)
         {
-            captions.Add(
-                new Caption(await files.DetectMediaType(author, ReadCid(file), cancellation), ReadText(file, "alt")));
+            using var start = new MemoryStream(await files.ReadStart(author, ReadCid(file), cancellation));
+            captions.Add(PixelSize.AddTo(new Caption(MediaType.Of(start.ToArray()), ReadText(file, "alt")), start));
         }
 
         var salt = new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size));
         var document = CreateDocument(call.Arguments, captions) with { Author = author, Nonce = nonce, Salt = salt };
-        var cid = await files.Store(author, document.ToBytes(), cancellation);
-        var post = CreateAction(call.Arguments);
+        var post = new Post
+        {
+            Mentions = { document.Mentions.Select(mention => $"{mention}") },
+            ReplyTo = await FindOriginal(call, "reply_to", cancellation),
+            Quote = await FindOriginal(call, "quote", cancellation),
+        };
+        var cid = await files.Store(author, await EncodeWithCard(document, cancellation), cancellation);
         post.Files = new PostFiles(cid, attachments.ConvertAll(ReadCid)).ToMessage();
         return new TransactionBody { Post = post };
+    }
+
+    /// <summary>A post goes without a card that cannot be had, or does not fit.</summary>
+    private async Task<byte[]> EncodeWithCard(Document document, CancellationToken cancellation)
+    {
+        try
+        {
+            var card = LinkCard.FindLink(document.Text) is { } link ? await cards.Get(link, $"{document.Author}", cancellation) : null;
+            return (document with { Card = card }).ToBytes();
+        }
+        catch (Exception e) when (e is CallRefusedException or MalformedException)
+        {
+            return document.ToBytes();
+        }
+    }
+
+    /// <summary>Reads a post's id from the arguments. The rules do not know the original of a repost from before their version 5.</summary>
+    private async Task<ByteString> FindOriginal(SocialCall call, string name, CancellationToken cancellation)
+    {
+        if (call.Arguments.FindPost(name) is not { } id) return ByteString.Empty;
+        var found = await social.FindPosts(call.Reader, [id], cancellation);
+        return ByteString.CopyFrom(found is [{ IsRepost: true } repost] ? Hash256.FromHex(repost.Quote).Bytes : id.Bytes);
     }
 
     /// <summary>A post that this node does not have yet counts, or a retry here would repeat it.</summary>

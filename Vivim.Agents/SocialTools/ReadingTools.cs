@@ -131,7 +131,7 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
         await RequireRegistered(call, person, cancellation);
         var profile = (await social.GetProfiles(call.Reader, [person], cancellation))[0];
         var account = (await chain.Identities.Account(origin, person, prove: false, cancellation)).Value.Record;
-        var counts = await social.WithoutDeleted(call.Reader, person, new(account.Followers, account.Following), cancellation);
+        var counts = await social.CountShownFollows(call.Reader, person, new(account.Followers, account.Following), cancellation);
         var edges = person == user
             ? null
             : (await chain.Graph.Edges(origin, user, [person], prove: false, cancellation)).Value;
@@ -140,6 +140,7 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
             profile.Did,
             Name = profile.Name.OrNull(),
             About = profile.About.OrNull(),
+            IsAgent = profile.IsAgent.OrNull(),
             counts.Followers,
             counts.Following,
             YouFollow = edges is null ? (bool?)null : edges.Following.Count > 0,
@@ -191,9 +192,10 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
             found = await chain.Graph.Followers(origin, person, after, call.PageSize, prove: false, cancellation);
         }
 
+        var blocked = isOutgoing ? [] : await social.ListBlocked(call.Reader, person, cancellation);
         var profiles = await social.GetProfiles(
-            call.Reader, [.. found.Value.Neighbors.Select(one => one.Did)], cancellation);
-        var counts = await social.WithoutDeleted(call.Reader, person, new(found.Value.Total, found.Value.Total), cancellation);
+            call.Reader, [.. found.Value.Neighbors.Select(one => one.Did).Except(blocked)], cancellation);
+        var counts = await social.CountShownFollows(call.Reader, person, new(found.Value.Total, found.Value.Total), cancellation);
         var total = isOutgoing ? counts.Following : counts.Followers;
         return new { Total = total, People = profiles.Select(SocialJson.Describe), Next = found.Value.Last?.ToString() };
     }

@@ -58,6 +58,11 @@ internal static class SharedActs
             Circle,
             new("reply_to", Text("A post's id")) { OnlyFor = ActSigner.Node, Refusal = "use reply_to_post" },
             new("quote", Text("A post's id")) { OnlyFor = ActSigner.Node, Refusal = "you cannot quote a post" },
+            new("warning", Text("A content warning, behind which readers open the post"))
+            {
+                OnlyFor = ActSigner.Node,
+                Refusal = "leave that to the user",
+            },
             new("language", Text()) { OnlyFor = ActSigner.Node, Refusal = "leave it out" },
             Attachments,
         ])

@@ -30,17 +30,29 @@ public static partial class SocialJson
 
     internal static string? OrNull(this string text) => text.Length > 0 ? text : null;
 
+    internal static bool? OrNull(this bool flag) => flag ? true : null;
+
     internal static object Describe(ListPostsResponse page) =>
         new { Posts = page.Posts.Select(Describe), Next = page.NextPageToken.OrNull() };
 
-    internal static object Describe(FeedPost post) => new
+    /// <summary>A repost comes as its original, with who has passed it on. So a model replies to the right post.</summary>
+    internal static object Describe(FeedPost post) => post.Original is { } original ? Describe(original, post) : Describe(post, repost: null);
+
+    internal static object Describe(PersonProfile person) =>
+        new { person.Did, Name = person.Name.OrNull(), IsAgent = person.IsAgent.OrNull() };
+
+    private static object Describe(FeedPost post, FeedPost? repost) => new
     {
         post.Id,
         post.Author,
         AuthorName = post.AuthorName.OrNull(),
+        IsAgent = post.AuthorIsAgent.OrNull(),
+        Repost = repost is null ? null : new { repost.Id, repost.Author, AuthorName = repost.AuthorName.OrNull() },
         Through = post.Through.OrNull(),
         Time = FormatTime(post.TimeMs),
+        Warning = post.ContentWarning.OrNull(),
         Text = post.Text.OrNull(),
+        Card = post.Card is { } card ? new { card.Url, card.Title } : null,
         ReplyTo = post.ReplyTo.OrNull(),
         Quote = post.Quote.OrNull(),
         Attachments = post.Attachments.Count > 0
@@ -51,18 +63,17 @@ public static partial class SocialJson
             ? post.Reactions.Select(reaction => new { reaction.Emoji, reaction.Count })
             : null,
         Warnings = post.Warnings.Count > 0 ? post.Warnings : null,
-        Deleted = post.IsDeleted ? true : (bool?)null,
+        Deleted = post.IsDeleted.OrNull(),
         Missing = post.Missing.OrNull(),
     };
-
-    internal static object Describe(PersonProfile person) => new { person.Did, Name = person.Name.OrNull() };
 
     /// <summary>Finds what people have written within a tool's result.</summary>
     internal static IEnumerable<string> FindTexts(JsonElement json) => json.ValueKind switch
     {
         JsonValueKind.Array => json.EnumerateArray().SelectMany(FindTexts),
         JsonValueKind.Object => json.EnumerateObject().SelectMany(
-            member => member.Name is "text" or "alt" or "about" ? [$"{member.Value}"] : FindTexts(member.Value)),
+            member => member.Name
+                is "text" or "alt" or "about" or "warning" or "title" ? [$"{member.Value}"] : FindTexts(member.Value)),
         _ => [],
     };
 

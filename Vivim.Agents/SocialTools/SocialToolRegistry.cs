@@ -5,6 +5,7 @@ using Vivim.Agents.Persistence;
 using Vivim.Chain.Queries;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
+using Vivim.Social.LinkCards;
 using Vivim.Social.Messaging.Delegates;
 
 namespace Vivim.Agents.SocialTools;
@@ -18,14 +19,15 @@ internal sealed class SocialToolRegistry
     private readonly IChain chain;
 
     public SocialToolRegistry(
-        IChain chain, ISocialReader social, IPostFileStore files, IMessenger messenger, IFriendRequests friends, AgentStore store)
+        IChain chain, ISocialReader social, IPostFileStore files, LinkCardFetcher cards, IMessenger messenger, IFriendRequests friends,
+        AgentStore store)
     {
         this.chain = chain;
         var sender = new DurableSender(chain, store);
         All =
         [
             .. new ReadingTools(chain, social).Create(),
-            .. new PostTools(chain, files, sender).Create(),
+            .. new PostTools(chain, social, files, cards, sender).Create(),
             .. new RelationTools(chain, sender, friends).Create(),
             .. new MessageTools(messenger).Create(),
         ];

@@ -60,7 +60,8 @@ internal sealed class AgentWiring
         this.ai = ai;
         duties = new Duties(node);
         Runtime = CreateRuntime(store, scores);
-        SocialTools = new SocialToolRegistry(chain, social.Reader, social.Files, social.Messenger, social.FriendRequests, store);
+        SocialTools = new SocialToolRegistry(
+            chain, social.Reader, social.Files, social.Cards, social.Messenger, social.FriendRequests, store);
         profiles = new ProfilePublisher(chain, social.Files, social.Messaging, store, Runtime.Keys, node.Clock, node.Stopping);
 
         var notes = new AgentNotes(ai.Requests);

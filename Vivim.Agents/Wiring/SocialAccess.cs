@@ -1,5 +1,6 @@
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
+using Vivim.Social.LinkCards;
 using Vivim.Social.Messaging.Calls;
 using Vivim.Social.Messaging.Delegates;
 
@@ -10,6 +11,7 @@ internal sealed record SocialAccess(
     ISocialReader Reader,
     IPostIndex Posts,
     IPostFileStore Files,
+    LinkCardFetcher Cards,
     IMessaging Messaging,
     IMessenger Messenger,
     IFriendRequests FriendRequests);

@@ -227,6 +227,7 @@ internal static class CallRights
         ["/vivim.v1.Social/FeedEvents"] = Person.OrOperator(),
         // An explanation names the reader's mutes and blocks.
         ["/vivim.v1.Social/ExplainPost"] = Messages.OrOperator(),
+        ["/vivim.v1.Social/MakeLinkCard"] = Person.OrOperator().AsResident(),
         ["/vivim.v1.Social/ListNotifications"] = Person.OrOperator(),
         ["/vivim.v1.Social/ListPreferences"] = Messages.OrOperator(),
         ["/vivim.v1.Social/SetPreference"] = Private.OrOperator().AsResident(),

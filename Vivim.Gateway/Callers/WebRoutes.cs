@@ -9,7 +9,7 @@ internal static class WebRoutes
     private static readonly string[] FirstSegments =
     [
         "public", "search", "notifications", "friends", "join", "sign-in", "outbox", "settings", "profile", "post",
-        "operate", "chat", "govern", "bookmarks", "connect",
+        "operate", "chat", "govern", "bookmarks", "connect", "tag",
     ];
 
     /// <summary>The routes of the app's router. Each gets index.html.</summary>

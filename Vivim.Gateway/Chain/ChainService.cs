@@ -15,6 +15,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
 
 namespace Vivim.Gateway.Chain;
 
@@ -23,6 +24,7 @@ internal sealed class ChainService(
     Offered<IChain> chain,
     Offered<DatabasePools> database,
     Offered<IBackups> backups,
+    Offered<PostAdmission> posts,
     Offered<IMaterializer> streams,
     StatusAnswers status)
     : Protocol.V1.Chain.ChainBase
@@ -182,5 +184,5 @@ internal sealed class ChainService(
     };
 
     private Submission CreateSubmission(ServerCallContext context) =>
-        new(chain.Value, context.Caller().Origin, database.Find(), backups.Find());
+        new(chain.Value, context.Caller().Origin, database.Find(), backups.Find(), posts.Find());
 }

@@ -57,9 +57,12 @@ internal sealed class GraphService(Offered<IChain> chain, Offered<FeedQueries> f
         await Prepare(request.MinHeight, request.Prove, size, context);
         var (page, height, proof) =
             await Queries.Followers(context.Caller().Origin, followee, after, size, request.Prove, context.CancellationToken);
+
+        // A proof is of the state, which a private block leaves as it is.
+        var blocked = request.Prove ? [] : await feeds.Value.ListBlocked(context.Caller().Origin, followee, context.CancellationToken);
         return new ListFollowersResponse
         {
-            Followers = { await WithTimes(page.Neighbors, context) },
+            Followers = { await WithTimes([.. page.Neighbors.Where(one => !blocked.Contains(one.Did))], context) },
             NextPageToken = $"{page.Last}",
             Total = (await Count(followee, new(page.Total, 0), request.Prove, context)).Followers,
             Height = height,
@@ -72,7 +75,8 @@ internal sealed class GraphService(Offered<IChain> chain, Offered<FeedQueries> f
         var (follower, after, caller) = (RequestValues.RegisteredDid(request.Did), After(request.PageToken), context.Caller().Origin);
         var size = RequestValues.PageSize(request.PageSize, GraphQueries.LargestPage(request.Prove));
         await Prepare(request.MinHeight, request.Prove, size, context);
-        var candidates = await feeds.Value.Followees(caller, follower, after, size + 1, context.CancellationToken);
+        var candidates =
+            await feeds.Value.Followees(caller, follower, after, size + 1, withBlockers: request.Prove, context.CancellationToken);
         var (page, height, proof) = await Queries.Following(caller, follower, candidates, size, request.Prove, context.CancellationToken);
         return new ListFollowingResponse
         {
@@ -97,7 +101,7 @@ internal sealed class GraphService(Offered<IChain> chain, Offered<FeedQueries> f
     }
 
     private async Task<FollowCounts> Count(Did person, FollowCounts inState, bool prove, ServerCallContext context) =>
-        prove ? inState : (await feeds.Value.WithoutDeleted(context.Caller().Origin, [person], [inState], context.CancellationToken))[0];
+        prove ? inState : (await feeds.Value.CountShownFollows(context.Caller().Origin, [person], [inState], context.CancellationToken))[0];
 
     private async Task<IEnumerable<Neighbor>> WithTimes(IReadOnlyList<FoundNeighbor> neighbors, ServerCallContext context)
     {

@@ -135,7 +135,7 @@ internal sealed class IdentityService(
     {
         if (feeds.Find() is not { Lag.Posts: not null } queries) return;
         var inState = accounts.ConvertAll(account => new FollowCounts(account.Followers, account.Following));
-        var counts = await queries.WithoutDeleted(context.Caller().Origin, persons, inState, context.CancellationToken);
+        var counts = await queries.CountShownFollows(context.Caller().Origin, persons, inState, context.CancellationToken);
         foreach (var (account, count) in accounts.Zip(counts))
         {
             account.Followers = count.Followers;

@@ -11,6 +11,7 @@ using Vivim.Gateway.Telemetry;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
 
 namespace Vivim.Gateway.Chain;
 
@@ -18,7 +19,8 @@ namespace Vivim.Gateway.Chain;
 /// <param name="origin">The address that they come from.</param>
 /// <param name="database">Null with SQLite.</param>
 /// <param name="backups">Null if the node makes none.</param>
-internal sealed class Submission(IChain chain, string origin, DatabasePools? database, IBackups? backups)
+/// <param name="posts">Null until the feeds have started.</param>
+internal sealed class Submission(IChain chain, string origin, DatabasePools? database, IBackups? backups, PostAdmission? posts)
 {
     /// <summary>Batches of one stream in flight; the client is read no faster. They keep the verifiers busy during a commit.</summary>
     private const int BatchesUnderWay = 16;
@@ -33,6 +35,9 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
 
     /// <summary>How long it may delay the answers of a stream. A chain that stands still must not hold them for ever.</summary>
     private static readonly TimeSpan MaxStreamDelay = TimeSpan.FromSeconds(10);
+
+    /// <summary>Whether the transactions come with their documents, which the caller has checked.</summary>
+    public bool HasDocuments { get; init; }
 
     private bool LacksPrimary => database is { HasPrimary: false };
 
@@ -96,7 +101,8 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
     private async Task<IReadOnlyList<SubmitManyResponse>> SubmitBatch(
         IReadOnlyList<SubmittedMessage> messages, TimeSpan maxDelay, CancellationToken cancellation)
     {
-        var envelopes = messages.Select(message => message.Envelope).OfType<TransactionEnvelope>().ToList();
+        var refusals = await RefuseEarly(messages, cancellation);
+        var envelopes = messages.Where((_, i) => refusals[i] is null).Select(message => message.Envelope!).ToList();
         var outcomes = LacksPrimary
             ? new SubmitOutcome?[envelopes.Count]
             : await chain.Submissions.Submit(origin, envelopes, trace, cancellation);
@@ -110,7 +116,25 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
         var heights = outcomes.Select(outcome => outcome?.Receipt?.Height).OfType<ulong>();
         var times = await chain.Blocks.TimesOf(origin, heights, cancellation);
         var answers = new Queue<SubmitManyResponse>(envelopes.Zip(outcomes, (envelope, outcome) => ToResponse(envelope, outcome, times)));
-        return [.. messages.Select(message => message.Refusal is { } early ? Refuse(early, "") : answers.Dequeue())];
+        return refusals.ConvertAll(early => early ?? answers.Dequeue());
+    }
+
+    /// <returns>For each message its refusal, or null if the pool is to judge it.</returns>
+    private async Task<List<SubmitManyResponse?>> RefuseEarly(IReadOnlyList<SubmittedMessage> messages, CancellationToken cancellation)
+    {
+        var decoded = messages
+            .Select(message => message.Envelope is { } envelope && Transaction.TryDecode(envelope, out var found, out _) ? found : null)
+            .ToList();
+        var faults = posts is null ? [] : await posts.Check(origin, [.. decoded.OfType<Transaction>()], !HasDocuments, cancellation);
+        return [.. messages.Zip(decoded, FindRefusal)];
+
+        SubmitManyResponse? FindRefusal(SubmittedMessage message, Transaction? transaction)
+        {
+            if (message.Refusal is { } malformed) return Refuse(malformed, "");
+            return transaction is not null && faults.TryGetValue(transaction.Id, out var fault)
+                ? new SubmitManyResponse { Refused = fault.ToMessage($"{transaction.Id}") }
+                : null;
+        }
     }
 
     private static async Task AwaitLog(IBackups log, List<TransactionEnvelope> envelopes, IReadOnlyList<SubmitOutcome?> outcomes)

@@ -13,13 +13,14 @@ using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Sessions;
+using Vivim.Social.Feeds;
 using Vivim.Storage.Content;
 
 namespace Vivim.Gateway.Content;
 
 /// <summary>Implements the gRPC service vivim.v1.Content. Vivim.Protocol/protos/vivim/v1/content.proto documents each call.</summary>
 internal sealed class ContentService(
-    TimeProvider clock, Offered<IChain> chain, Offered<DatabasePools> database, Offered<IBackups> backups)
+    TimeProvider clock, Offered<IChain> chain, Offered<DatabasePools> database, Offered<IBackups> backups, Offered<PostAdmission> posts)
     : Protocol.V1.Content.ContentBase
 {
     /// <summary>The parts of one stream that may wait for their sync: 64 MiB.</summary>
@@ -44,7 +45,10 @@ internal sealed class ContentService(
         }
 
         var call = new ContentCall(context.GetHttpContext());
-        var submission = new Submission(chain.Value, context.Caller().Origin, database.Find(), backups.Find());
+        var submission = new Submission(chain.Value, context.Caller().Origin, database.Find(), backups.Find(), posts.Find())
+        {
+            HasDocuments = true,
+        };
         return call.Content.Publisher.Publish(
             call.Caller,
             transaction,

@@ -7,7 +7,7 @@ namespace Vivim.Gateway.Content;
 
 /// <summary>
 /// Serves <c>GET /v1/files/CID</c> and <c>/v1/media/CID</c>: the plain file, for browsers and players, which must trust the node.
-/// Only a type that runs nothing is shown inline. Every other file is a download without a type.
+/// Only a type that runs nothing is shown inline. Every other file is a download without a type, whose name says what it is.
 /// </summary>
 internal static class FileEndpoint
 {
@@ -41,8 +41,10 @@ internal static class FileEndpoint
 
         var type = await reader.Read([0], call.Aborted).Select(leaf => MediaType.Of(leaf.Bytes.Span)).FirstAsync(call.Aborted);
         await call.Read(reader);
-        if (!MediaType.IsInert(type)) call.Describe(MediaType.Unknown, "attachment", $"{reader.Tree.Cid}");
-        else call.Describe(type == MediaType.PlainText ? $"{type}; charset=utf-8" : type, "inline", $"{reader.Tree.Cid}");
+        var cid = $"{reader.Tree.Cid}";
+        var name = MediaType.FindExtension(type) is { } extension ? $"; filename=\"{cid}{extension}\"" : "";
+        if (!MediaType.IsInert(type)) call.Describe(MediaType.Unknown, $"attachment{name}", cid);
+        else call.Describe(type == MediaType.PlainText ? $"{type}; charset=utf-8" : type, "inline", cid);
         (response.Headers.AcceptRanges, response.ContentLength) = ("bytes", length);
         if (range is not null)
         {

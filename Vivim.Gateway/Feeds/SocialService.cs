@@ -12,6 +12,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.LinkCards;
 using static Vivim.Gateway.Feeds.FeedRequests;
 
 namespace Vivim.Gateway.Feeds;
@@ -19,7 +20,7 @@ namespace Vivim.Gateway.Feeds;
 /// <summary>Implements the gRPC service vivim.v1.Social. Vivim.Protocol/protos/vivim/v1/social.proto documents each call.</summary>
 internal sealed class SocialService(
     Offered<FeedQueries> feeds, Offered<PeopleQueries> people, Offered<Preferences> preferences, Offered<IChain> chain,
-    IHostApplicationLifetime host)
+    Offered<LinkCardFetcher> cards, IHostApplicationLifetime host)
     : Protocol.V1.Social.SocialBase
 {
     /// <summary>A post occupies at most about this much.</summary>
@@ -69,6 +70,9 @@ internal sealed class SocialService(
         var why = values[0] is null ? NotExecuted(height, await chain.Value.Status.Read(cancellation)) : feeds.Value.NotProjected();
         return why.ToMessage();
     }
+
+    public override async Task<PostCard> MakeLinkCard(MakeLinkCardRequest request, ServerCallContext context) =>
+        (await cards.Value.Get(request.Url, context.Caller().Name, context.CancellationToken)).ToMessage();
 
     public override async Task<ListNotificationsResponse> ListNotifications(ListNotificationsRequest request, ServerCallContext context)
     {
@@ -146,7 +150,8 @@ internal sealed class SocialService(
         FeedKind.Profile => new Feed(kind, RequestValues.RegisteredDid(subject).Identifier),
         FeedKind.Thread => await feeds.Value.ThreadOf(viewer, RequestValues.Hash(subject), cancellation),
         FeedKind.Search => FeedQueries.Search(subject),
-        _ => throw ErrorReason.InvalidArgument.Because("name a feed: FEED_KIND_HOME, _PUBLIC, _PROFILE, _THREAD or _SEARCH"),
+        FeedKind.Tag => FeedQueries.Tag(subject),
+        _ => throw ErrorReason.InvalidArgument.Because("name a feed: FEED_KIND_HOME, _PUBLIC, _PROFILE, _THREAD, _SEARCH or _TAG"),
     };
 
     private Task<List<FeedPost>> ToMessages(

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.Features;
 using OpenTelemetry.Metrics;
 using Vivim.Actors.Parts;
-using Vivim.Agents.Ai.Providers;
+using Vivim.Actors.Peers;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Limits;
 

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Mvc;
-using Vivim.Agents.Ai.Providers;
+using Vivim.Actors.Peers;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Web;
@@ -33,7 +33,8 @@ internal static class OAuthRoutes
         .AddSingleton<OAuthAnswers>()
         .AddSingleton<ProtocolServer>()
         .AddSingleton<AuthorizationSteps>()
-        .AddSingleton(all => new ClientDocuments(PublicNetwork.CreateHandler(), all.GetRequiredService<TimeProvider>()));
+        .AddSingleton(all =>
+            new ClientDocuments(PublicNetwork.CreateHandler(PublicNetwork.Contains), all.GetRequiredService<TimeProvider>()));
 
     public static void Map(IEndpointRouteBuilder app)
     {

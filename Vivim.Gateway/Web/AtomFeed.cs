@@ -19,7 +19,7 @@ internal static class AtomFeed
     /// <param name="posts">The newest first.</param>
     public static byte[] Write(PersonProfile profile, IReadOnlyList<FeedPost> posts, SiteLinks links)
     {
-        var name = SharedText.NameOf(profile.Name, profile.Did);
+        var name = SharedText.NameOf(profile.Name, profile.Did, profile.IsAgent);
         var page = links.ToProfile(profile.Did);
         var feed = new XElement(
             Atom + "feed",
@@ -41,12 +41,29 @@ internal static class AtomFeed
     private static XElement CreateEntry(FeedPost post, string author, SiteLinks links) => new(
         Atom + "entry",
         new XElement(Atom + "id", $"{post.Author}/post/{post.Id}"),
-        CreateText("title", SharedText.Summarize(post.Text, MaxTitleLength) is { Length: > 0 } title ? title : author),
+        CreateText("title", SharedText.Summarize(JoinWords(post), MaxTitleLength) is { Length: > 0 } title ? title : author),
         new XElement(Atom + "published", FormatTime(post.TimeMs)),
         new XElement(Atom + "updated", FormatTime(post.TimeMs)),
         CreateLink("alternate", links.ToPost(post.Id), "text/html"),
         post.Attachments.Select(file => CreateLink("enclosure", links.ToMedia(file.Cid), file.MediaType)),
-        CreateText("content", post.Text));
+        post.Quote.Length > 0 ? CreateLink("related", links.ToPost(post.Quote), "text/html") : null,
+        post.Tags.Select(tag => new XElement(Atom + "category", new XAttribute("term", SharedText.Clean(tag)))),
+        CreateText("content", JoinContent(post, links)));
+
+    private static string JoinWords(FeedPost post) =>
+        post.Text.Length > 0 ? post.Text : string.Join(' ', post.Attachments.Select(file => file.Alt));
+
+    /// <summary>Most feed readers show only the content, so it also has what a post describes and refers to.</summary>
+    private static string JoinContent(FeedPost post, SiteLinks links)
+    {
+        string[] parts =
+        [
+            post.Text,
+            .. post.Attachments.Where(file => file.Alt.Length > 0).Select(file => $"[{file.Alt}]"),
+            post.Quote.Length > 0 ? $"Quoting {links.ToPost(post.Quote)}" : "",
+        ];
+        return string.Join("\n\n", parts.Where(part => part.Length > 0));
+    }
 
     private static XElement CreateText(string name, string text) =>
         new(Atom + name, new XAttribute("type", "text"), SharedText.Clean(text));

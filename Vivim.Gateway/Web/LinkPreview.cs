@@ -50,7 +50,8 @@ internal static class LinkPreview
     private static string Describe(FeedPost post, SiteLinks links)
     {
         var picture = post.Attachments.FirstOrDefault(file => IsPicture(file.MediaType));
-        return FormatPage("article", links.ToPost(post.Id), SharedText.NameOf(post.AuthorName, post.Author), post.Text)
+        var author = SharedText.NameOf(post.AuthorName, post.Author, post.AuthorIsAgent);
+        return FormatPage("article", links.ToPost(post.Id), author, post.Text)
             + FormatTag("article:author", links.ToProfile(post.Author))
             + FormatTag("article:published_time", AtomFeed.FormatTime(post.TimeMs))
             + FormatTag("og:image", picture is null ? "" : links.ToMedia(picture.Cid))
@@ -59,12 +60,13 @@ internal static class LinkPreview
     }
 
     private static string Describe(PersonProfile profile, SiteLinks links) =>
-        FormatPage("profile", links.ToProfile(profile.Did), SharedText.NameOf(profile.Name, profile.Did), profile.About)
+        FormatPage("profile", links.ToProfile(profile.Did), SharedText.NameOf(profile.Name, profile.Did, profile.IsAgent), profile.About)
         + FormatTag("og:image", IsPicture(profile.PictureMediaType) ? links.ToMedia(profile.Picture) : "")
         + FormatTag("twitter:card", "summary")
         + $"""<link rel="alternate" type="{AtomFeed.ContentType}" href="{WebUtility.HtmlEncode(links.ToFeed(profile.Did))}" />""";
 
-    private static bool IsPicture(string mediaType) => mediaType.StartsWith("image/", StringComparison.Ordinal);
+    /// <summary>Other sites show only these types, and no picture at all for another, such as HEIC.</summary>
+    private static bool IsPicture(string mediaType) => mediaType is "image/jpeg" or "image/png" or "image/gif" or "image/webp";
 
     private static string FormatPage(string type, string url, string title, string text) =>
         FormatTag("og:site_name", "VIVIM")

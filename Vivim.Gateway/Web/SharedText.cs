@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Vivim.Protocol.Feeds;
 
 namespace Vivim.Gateway.Web;
 
@@ -16,8 +17,9 @@ internal static class SharedText
         return line.LengthInTextElements <= maxLength ? line.String : $"{line.SubstringByTextElements(0, maxLength - 1)}…";
     }
 
-    /// <summary>Returns a person's clean name, or the DID if there is none.</summary>
-    public static string NameOf(string name, string did) => Clean(name) is { Length: > 0 } clean ? clean : did;
+    /// <summary>Returns a person's clean name, or the DID if there is none. Other sites have no badge, so an agent's name says what it is.</summary>
+    public static string NameOf(string name, string did, bool isAgent) =>
+        ProfileView.Label(Clean(name) is { Length: > 0 } clean ? clean : did, isAgent);
 
     private static bool IsAllowed(Rune rune) =>
         rune.Value is '\n' or '\t' || !(Rune.IsControl(rune) || rune.Value is 0xFFFE or 0xFFFF);

@@ -3,8 +3,7 @@ using Vivim.Protocol.Encoding;
 namespace Vivim.Protocol.Content;
 
 /// <summary>
-/// A text with a warning in its first line (docs/spec/social.md). A document has no field for one, and this way a
-/// client that knows no warnings still shows it first.
+/// A text with a warning in its first line, as a private post has it, and a document of format 1 (docs/spec/social.md).
 /// </summary>
 /// <param name="Warning">Empty if the text has none.</param>
 /// <param name="Body">What a client shows only on request, if there is a warning.</param>

@@ -41,6 +41,41 @@ public static class MediaType
     private static readonly SearchValues<byte> BinaryBytes =
         SearchValues.Create([.. Enumerable.Range(0, ' ').Except(['\t', '\n', '\f', '\r', '\e']).Select(control => (byte)control)]);
 
+    private static readonly Dictionary<string, string> ExtensionsByType = new()
+    {
+        ["application/ogg"] = ".ogg",
+        ["application/pdf"] = ".pdf",
+        ["application/x-gzip"] = ".gz",
+        ["application/x-rar-compressed"] = ".rar",
+        ["application/zip"] = ".zip",
+        ["audio/aac"] = ".aac",
+        ["audio/aiff"] = ".aiff",
+        ["audio/amr"] = ".amr",
+        ["audio/flac"] = ".flac",
+        ["audio/mp4"] = ".m4a",
+        ["audio/mpeg"] = ".mp3",
+        ["audio/wave"] = ".wav",
+        ["image/avif"] = ".avif",
+        ["image/bmp"] = ".bmp",
+        ["image/gif"] = ".gif",
+        ["image/heic"] = ".heic",
+        ["image/heif"] = ".heif",
+        ["image/jpeg"] = ".jpg",
+        ["image/png"] = ".png",
+        ["image/tiff"] = ".tiff",
+        ["image/webp"] = ".webp",
+        ["text/plain"] = ".txt",
+        ["video/3gpp"] = ".3gp",
+        ["video/avi"] = ".avi",
+        ["video/mp4"] = ".mp4",
+        ["video/quicktime"] = ".mov",
+        ["video/webm"] = ".webm",
+        ["video/x-matroska"] = ".mkv",
+    };
+
+    /// <summary>The extension for a type, with its dot. Null if it is unknown, or that of a program or a page.</summary>
+    public static string? FindExtension(string type) => ExtensionsByType.GetValueOrDefault(type);
+
     /// <summary>The type of a file that begins with these bytes.</summary>
     public static string Of(ReadOnlySpan<byte> start)
     {

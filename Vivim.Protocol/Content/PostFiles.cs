@@ -15,6 +15,15 @@ public sealed record PostFiles(Cid Document, IReadOnlyList<Cid> Attachments)
     /// <summary>As <see cref="PinReason"/>, for a profile.</summary>
     public const string ProfilePinReason = "profile";
 
+    /// <summary>What a repost names: the CID of no bytes.</summary>
+    public static PostFiles None { get; } = new(Cid.Of(CidCodec.Raw, []), []);
+
+    /// <summary>Whether these are <see cref="None"/>.</summary>
+    public bool IsNone => Document == None.Document && Attachments.Count == 0;
+
+    /// <summary>Lists the document and the attachments. A repost has neither.</summary>
+    public IEnumerable<Cid> List() => IsNone ? [] : Attachments.Prepend(Document);
+
     /// <summary>Whether a pin with a reason ends once its owner no longer publishes the file.</summary>
     public static bool IsPublishing(string? reason) => reason is PinReason or ProfilePinReason;
 

@@ -35,6 +35,9 @@ public sealed record ErrorMetadata
     /// <summary>What the limit counts, such as "bytes".</summary>
     public string? Unit { get; init; }
 
+    /// <summary>The id of the post to name instead.</summary>
+    public string? Post { get; init; }
+
     /// <summary>A limit and its unit.</summary>
     public static ErrorMetadata OfLimit(long limit, string unit) => new() { Limit = (ulong)limit, Unit = unit };
 
@@ -51,6 +54,7 @@ public sealed record ErrorMetadata
             NextFreeNonce = Number("nextFreeNonce"),
             Limit = Number("limit"),
             Unit = map.GetValueOrDefault("unit"),
+            Post = map.GetValueOrDefault("post"),
         };
 
         ulong? Number(string key) => ulong.TryParse(map.GetValueOrDefault(key), NumberStyles.None, null, out var number) ? number : null;
@@ -62,7 +66,7 @@ public sealed record ErrorMetadata
         (string Key, object? Value)[] all =
         [
             ("chainId", ChainId), ("height", Height), ("oldestHeight", OldestHeight), ("retryHeight", RetryHeight),
-            ("nextNonce", NextNonce), ("nextFreeNonce", NextFreeNonce), ("limit", Limit), ("unit", Unit),
+            ("nextNonce", NextNonce), ("nextFreeNonce", NextFreeNonce), ("limit", Limit), ("unit", Unit), ("post", Post),
         ];
         return all.Where(entry => entry.Value is not null).ToDictionary(entry => entry.Key, entry => $"{entry.Value}");
     }

@@ -142,6 +142,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason FeedTooCostly =
         Row(StatusCode.ResourceExhausted, "the query has to skip too much: search for rarer words, or ask for a smaller page");
     public static readonly ErrorReason PostNotFound = Row(StatusCode.NotFound, "check the post's id, or ask why it is missing");
+    public static readonly ErrorReason PostIsRepost = Row(StatusCode.FailedPrecondition, "name the original, which is post", "post");
+    public static readonly ErrorReason LinkUnreadable = Row(StatusCode.FailedPrecondition, "post the link without a card");
     public static readonly ErrorReason PersonNotFound = Row(
         StatusCode.NotFound, "check the DID, or search for the person by name");
     public static readonly ErrorReason PreferencesLimited = Row(StatusCode.ResourceExhausted, "remove a preference", "limit unit");

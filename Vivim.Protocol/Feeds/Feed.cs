@@ -8,8 +8,18 @@ namespace Vivim.Protocol.Feeds;
 
 /// <summary>Which posts a reader asks for.</summary>
 /// <param name="Subject">The reader for the home feed, the author for a profile, or the first post of a thread.</param>
-/// <param name="Match">For a search, an FTS5 query.</param>
-public sealed record Feed(FeedKind Kind, Hash256 Subject = default, string Match = "");
+/// <param name="Match">For a search, an FTS5 query. It is empty if the search has only tags or an author.</param>
+public sealed record Feed(FeedKind Kind, Hash256 Subject = default, string Match = "")
+{
+    /// <summary>For a search or a tag's feed, the keys of the tags that each post has, with spaces between them.</summary>
+    public string Tags { get; init; } = "";
+
+    /// <summary>For a search, whose posts it finds. Null for everybody's.</summary>
+    public Did? Author { get; init; }
+
+    /// <summary>Whether a profile's feed leaves out the reposts.</summary>
+    public bool OmitsReposts { get; init; }
+}
 
 /// <summary>A part of a feed between two cursors.</summary>
 /// <param name="From">Inclusive.</param>
@@ -27,35 +37,44 @@ public sealed record FeedFilter(
     /// <summary>Who reads, or null for a visitor without a token.</summary>
     public Did? Reader { get; init; }
 
-    /// <summary>The muted words, each as it would occur among the tokens of the search index.</summary>
-    public IReadOnlyCollection<string> MutedPhrases { get; init; } = [];
+    /// <summary>Whether a document has a word that the reader has muted. Null if there is no such word.</summary>
+    public Func<Document, bool>? HasMutedWord { get; init; }
+
+    /// <summary>The keys of the tags that the reader follows.</summary>
+    public IReadOnlyCollection<string> FollowedTags { get; init; } = [];
 }
 
 /// <summary>A label on a post or on its author.</summary>
 public sealed record FoundLabel(Did Labeler, bool IsOnAuthor, LabelRecord Record);
 
 /// <summary>A post as one reader sees it.</summary>
-/// <param name="Document">Null if the post is deleted, or the node lacks the document.</param>
+/// <param name="Document">Null if the post is deleted or has none, or the node lacks the document.</param>
 /// <param name="Problem">Why the node lacks the document. Null if the node expects it soon.</param>
 public sealed record PostView(Hash256 Id, PostRecord Record, Document? Document, string? Problem)
 {
     /// <summary>Whether the document is about to come.</summary>
-    public bool IsPending => Document is null && Problem is null && !Record.IsDeleted;
+    public bool IsPending => Document is null && Problem is null && Record is { IsDeleted: false, IsRepost: false };
 
-    /// <summary>The number of replies that the reader sees. The node looks at 1,000 at most.</summary>
+    /// <summary>The document's bytes, if a client needs them (<see cref="PostDocuments.NeedsBytes"/>). Otherwise empty.</summary>
+    public ReadOnlyMemory<byte> DocumentBytes { get; init; }
+
+    /// <summary>The number of replies that the reader sees.</summary>
     public int Replies { get; init; }
 
-    /// <summary>The number of quotes that the reader sees. The node looks at 1,000 at most.</summary>
+    /// <summary>The number of quotes that the reader sees, without reposts.</summary>
     public int Quotes { get; init; }
 
-    /// <summary>How many of the <see cref="Quotes"/> are reposts.</summary>
+    /// <summary>How many persons whom the reader sees have reposted it.</summary>
     public int Reposts { get; init; }
 
     /// <summary>The reader's repost of this post, or null.</summary>
     public Hash256? OwnRepost { get; init; }
 
-    /// <summary>Whether the post only passes another on: it quotes, is no reply, and has no text and no file.</summary>
-    public bool IsRepost => Record is { Quote: not null, ReplyTo: null } && Document is { IsEmpty: true };
+    /// <summary>Whether the post only passes another on.</summary>
+    public bool IsRepost { get; init; }
+
+    /// <summary>The post that a repost passes on. Null for any other post, and for a deleted repost.</summary>
+    public PostView? Original { get; init; }
 
     /// <summary>The author of its thread's first post. Null only while the node lacks that post.</summary>
     public Did? ThreadAuthor { get; init; }

@@ -10,24 +10,18 @@ namespace Vivim.Protocol.Feeds;
 /// <param name="IsPending">Whether the document is about to come.</param>
 public sealed record ProfileView(Did Person, Revision? Revision, Document? Document, bool IsPending)
 {
-    /// <summary>The most characters of a name. The rules cannot see a document, so readers cut a longer one.</summary>
-    public const int MaxNameLength = 64;
-
     /// <summary>Whether the person has deleted their account. The profile is empty then.</summary>
     public bool IsDeleted { get; init; }
 
     /// <summary>The display name, or empty.</summary>
-    public string Name => Document is null ? "" : NameOf(Document);
+    public string Name => Document?.Name ?? "";
 
-    /// <summary>The lines after the name.</summary>
-    public string About => Document?.Text.Split('\n', 2) is [_, var rest] ? rest : "";
+    /// <summary>What the person says about themselves.</summary>
+    public string About => Document?.Text ?? "";
 
-    /// <summary>The display name in a profile's document.</summary>
-    public static string NameOf(Document document)
-    {
-        var firstLine = document.Text.Split('\n', 2)[0].Trim();
-        return firstLine.Length <= MaxNameLength
-            ? firstLine
-            : string.Concat(firstLine.EnumerateRunes().Take(MaxNameLength));
-    }
+    /// <summary>Whether the profile says that it is an AI agent's.</summary>
+    public bool IsAgent => Document is { IsAgent: true };
+
+    /// <summary>Writes a name for places that have only text, such as a terminal. An agent's then has a mark.</summary>
+    public static string Label(string name, bool isAgent) => isAgent ? $"{name} [AI]".TrimStart() : name;
 }

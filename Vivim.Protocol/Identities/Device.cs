@@ -43,6 +43,15 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
     /// <summary>The maximum length of a name or a purpose, in characters.</summary>
     public const int MaxNameLength = 32;
 
+    /// <summary>Describes a valid private name, for error messages.</summary>
+    public const string PrivateNameForm = "one line of 1 to 64 characters";
+
+    private const int MaxPrivateNameLength = 64;
+
+    /// <summary>Whether a person can call a device so. Only their operator learns that name.</summary>
+    public static bool IsPrivateName(string name) =>
+        !string.IsNullOrWhiteSpace(name) && name.EnumerateRunes().Count() <= MaxPrivateNameLength && !name.Any(char.IsControl);
+
     /// <summary>The purpose of a device that an AI uses. Readers see that beside each post that it signs.</summary>
     public const string AgentPurpose = "agent";
 

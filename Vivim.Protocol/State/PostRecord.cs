@@ -12,13 +12,18 @@ public sealed record Revision(PostFiles Files, ulong Nonce, ulong Height)
 {
     /// <summary>Reads this revision's document, and checks that the bytes belong to it.</summary>
     /// <exception cref="MalformedException">The bytes have another CID, are no document, or were made for another revision.</exception>
-    public Document Open(ReadOnlySpan<byte> bytes, in Did author)
+    public Document Open(ReadOnlySpan<byte> bytes, in Did author, DocumentKind kind = DocumentKind.Post)
     {
         if (Cid.Of(CidCodec.Raw, bytes) != Files.Document) throw new MalformedException($"the bytes are not those of {Files.Document}");
-        var document = Document.FromBytes(bytes);
-        return document.Author == author && document.Nonce == Nonce && document.Captions.Count == Files.Attachments.Count
+        var document = Document.FromBytes(bytes, kind);
+        if (document.Author != author || document.Nonce != Nonce)
+        {
+            throw new MalformedException($"the document was made for another post: {document.Author} with the nonce {document.Nonce}");
+        }
+
+        return document.Captions.Count == Files.Attachments.Count
             ? document
-            : throw new MalformedException("the document was made for another post");
+            : throw new MalformedException($"the document describes {document.Captions.Count} files, not {Files.Attachments.Count}");
     }
 
     /// <summary>The state value of a profile or a replaced revision. A post's value contains it too.</summary>
@@ -57,6 +62,13 @@ public sealed record PostRecord(
 
     /// <summary>Whether the author has deleted the post. Its record stays in the state.</summary>
     public bool IsDeleted => DeletionHeight > 0;
+
+    /// <summary>Whether the action Repost has made it. It then has no document.</summary>
+    public bool IsRepost => IsRepostWith(document: null);
+
+    /// <summary>Whether it only passes its quote on. Before rules-version 5, an empty document says so.</summary>
+    public bool IsRepostWith(Document? document) =>
+        this is { Quote: not null, ReplyTo: null, Edits: 0 } && (document?.IsEmpty ?? Latest.Files.IsNone);
 
     /// <summary>Whether a person may reply in the thread that this post begins.</summary>
     /// <param name="isFollowed">Whether the author follows that person.</param>

@@ -41,6 +41,12 @@ public abstract record SocialFact
     /// <summary>The deletion of an account.</summary>
     public sealed record Deletion(Did Person, DeletionRecord? Record) : SocialFact;
 
+    /// <summary>Whether one person blocks another publicly.</summary>
+    public sealed record Block(Did Blocker, Did Blocked, bool IsInForce) : SocialFact;
+
+    /// <summary>A mention that an edit has added. Only its event says when, so the state has no such row.</summary>
+    public sealed record LateMention(Hash256 PostId, Did Author, Did Person, EventCursor Since) : SocialFact;
+
     /// <summary>Reads a row whose key has one of <see cref="SocialKey.FactPrefixes"/>.</summary>
     /// <exception cref="MalformedException">The row is something else. Posts, revisions and profiles are never absent.</exception>
     public static SocialFact Of(byte[] key, byte[]? value)
@@ -58,6 +64,7 @@ public abstract record SocialFact
             SocialKey.ReplyLimitTag => new ThreadLimit(parts.Hash(), (V1.ReplyLimit)(value?[0] ?? 0)),
             SocialKey.HiddenReplyTag => new HiddenReply(parts.Hash(), IsHidden: value is not null),
             SocialKey.DeletionTag => new Deletion(parts.Person(), DeletionRecord.FromState(value)),
+            SocialKey.BlockTag => new Block(parts.Person(), parts.Person(), IsInForce: value is not null),
             _ => EdgeOf(StateKey.ParseEdge(key), value),
         };
 

@@ -5,7 +5,7 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Protocol.State;
 
 /// <summary>
-/// The state keys of posts, threads, reactions, friendships, profiles, anchors, labels and deleted accounts
+/// The state keys of posts, threads, reposts, reactions, friendships, profiles, anchors, labels, blocks and deleted accounts
 /// (docs/spec/social.md).
 /// </summary>
 public static class SocialKey
@@ -19,11 +19,14 @@ public static class SocialKey
     /// <inheritdoc cref="PostTag"/>
     public const byte ReplyLimitTag = (byte)'O', HiddenReplyTag = (byte)'M', DeletionTag = (byte)'Z', FriendshipEndTag = (byte)'Y';
 
+    /// <inheritdoc cref="PostTag"/>
+    public const byte RepostTag = (byte)'+', BlockTag = (byte)'-';
+
     /// <summary>The prefixes of all keys that <see cref="SocialFact.Of"/> reads.</summary>
     public static IReadOnlyList<byte[]> FactPrefixes =>
     [
         [PostTag], [RevisionTag], [ReactionTag], [FriendshipTag], [LabelTag], [StateKey.EdgeTag], [ProfileTag],
-        [ReplyLimitTag], [HiddenReplyTag], [DeletionTag],
+        [ReplyLimitTag], [HiddenReplyTag], [DeletionTag], [BlockTag],
     ];
 
     /// <summary>A <see cref="PostRecord"/>.</summary>
@@ -35,6 +38,12 @@ public static class SocialKey
 
     /// <summary>A <see cref="ReactionRecord"/>.</summary>
     public static byte[] Reaction(in Hash256 post, in Did person) => [ReactionTag, .. post.Bytes, .. person.Identifier.Bytes];
+
+    /// <summary>The id of a person's repost of a post.</summary>
+    public static byte[] Repost(in Hash256 post, in Did person) => [RepostTag, .. post.Bytes, .. person.Identifier.Bytes];
+
+    /// <summary>The height of a public block: a u64.</summary>
+    public static byte[] Block(in Did blocker, in Did blocked) => [BlockTag, .. blocker.Identifier.Bytes, .. blocked.Identifier.Bytes];
 
     /// <summary>A <see cref="FriendshipRecord"/>. Both orders of the persons give the same key.</summary>
     public static byte[] Friendship(in Did one, in Did other) => one.Identifier.CompareTo(other.Identifier) <= 0
@@ -69,7 +78,7 @@ public static class SocialKey
     /// <summary>Whether a key has one of the tags of this class.</summary>
     public static bool IsSocial(ReadOnlySpan<byte> key) =>
         key is [PostTag or RevisionTag or ReactionTag or FriendshipTag or ProfileTag or AnchorTag or LabelTag, ..]
-            or [ReplyLimitTag or HiddenReplyTag or DeletionTag or FriendshipEndTag, ..]
+            or [ReplyLimitTag or HiddenReplyTag or DeletionTag or FriendshipEndTag or RepostTag or BlockTag, ..]
         && key.Length <= StateKey.MaxSize;
 
     /// <summary>The keys of the facts that an event has changed, except for follows.</summary>
@@ -77,6 +86,7 @@ public static class SocialKey
         happened.Detail is not var (target, amount, _) ? [] : happened.Type switch
         {
             LedgerEventType.Posted or LedgerEventType.PostDeleted => [Post(target)],
+            LedgerEventType.Mentioned when target != happened.TransactionId => [Post(target)],
             LedgerEventType.PostEdited => [Post(target), Revision(target, (uint)amount - 1)],
             LedgerEventType.Reacted or LedgerEventType.Unreacted => [Reaction(target, happened.Actor)],
             >= LedgerEventType.FriendRequested and <= LedgerEventType.Unfriended => [Friendship(happened.Actor, happened.Subject)],
@@ -86,6 +96,7 @@ public static class SocialKey
             LedgerEventType.RepliesLimited => [ReplyLimit(target)],
             LedgerEventType.ReplyHidden or LedgerEventType.ReplyUnhidden => [HiddenReply(target)],
             LedgerEventType.AccountDeleted or LedgerEventType.AccountRestored => [Deletion(happened.Actor)],
+            LedgerEventType.PersonBlocked or LedgerEventType.PersonUnblocked => [Block(happened.Actor, happened.Subject)],
             _ => [],
         };
 }

@@ -189,6 +189,10 @@ public static class StateKey
                 return $"limit of replies to post {new Hash256(id)}";
             case [SocialKey.HiddenReplyTag, .. { Length: 32 } id]:
                 return $"hiding of reply {new Hash256(id)}";
+            case [SocialKey.RepostTag, .. { Length: 64 } pair]:
+                return $"repost of {new Hash256(pair[..32])} by {new Did(DidMethod.Vivim, new Hash256(pair[32..]))}";
+            case [SocialKey.BlockTag, .. { Length: 64 } pair]:
+                return $"{new Did(DidMethod.Vivim, new Hash256(pair[..32]))} blocks {new Did(DidMethod.Vivim, new Hash256(pair[32..]))}";
             case [SocialKey.DeletionTag, .. { Length: 32 } id]:
                 return $"deletion of {new Did(DidMethod.Vivim, new Hash256(id))}";
             case [SocialKey.FriendshipEndTag, .. { Length: 64 } pair]:

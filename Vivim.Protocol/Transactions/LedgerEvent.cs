@@ -70,7 +70,7 @@ public enum LedgerEventType : ushort
     /// <summary>The actor's new post quotes the target, a post of the subject.</summary>
     Quoted = 19,
 
-    /// <summary>The target, a new post of the actor, mentions the subject.</summary>
+    /// <summary>The target, a new or edited post of the actor, newly mentions the subject.</summary>
     Mentioned = 20,
 
     /// <summary>The actor has edited the target. The amount is the number of the new revision.</summary>
@@ -228,6 +228,18 @@ public enum LedgerEventType : ushort
 
     /// <summary>A key operation has undone the deletion of the actor's account.</summary>
     AccountRestored = 70,
+
+    /// <summary>The actor's new post is a repost of the target, a post of the subject.</summary>
+    Reposted = 71,
+
+    /// <summary>The actor has taken back its repost of the target, a post of the subject.</summary>
+    RepostDeleted = 72,
+
+    /// <summary>The actor blocks the subject publicly.</summary>
+    PersonBlocked = 73,
+
+    /// <summary>The actor has lifted its public block of the subject.</summary>
+    PersonUnblocked = 74,
 }
 
 /// <summary>

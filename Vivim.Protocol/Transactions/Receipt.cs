@@ -223,6 +223,21 @@ public enum ReceiptCode : ushort
 
     /// <summary>The other person has deleted their account.</summary>
     PersonDeleted = 72,
+
+    /// <summary>The sender has a repost of the post.</summary>
+    AlreadyReposted = 73,
+
+    /// <summary>A repost has nothing to edit, and no replies to limit.</summary>
+    PostIsRepost = 74,
+
+    /// <summary>The other person blocks the sender publicly.</summary>
+    Blocked = 75,
+
+    /// <summary>The sender blocks the person publicly.</summary>
+    AlreadyBlocked = 76,
+
+    /// <summary>The sender has no public block of the person.</summary>
+    NotBlocked = 77,
 }
 
 /// <summary>

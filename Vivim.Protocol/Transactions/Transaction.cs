@@ -158,6 +158,9 @@ public sealed record Transaction(
             { UnhideReply: { } message } => UnhideReplyAction.Decode(message, out action),
             { DeleteAccount: not null } => DeleteAccountAction.Decode(out action),
             { Befriend: { } message } => BefriendAction.Decode(message, out action),
+            { Repost: { } message } => RepostAction.Decode(message, out action),
+            { BlockPerson: { } message } => BlockPersonAction.Decode(message, out action),
+            { UnblockPerson: { } message } => UnblockPersonAction.Decode(message, out action),
             _ => Refusal.Malformed("the body names no action: set one"),
         };
     }

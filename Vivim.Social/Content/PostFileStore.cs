@@ -15,9 +15,9 @@ public interface IPostFileStore
     /// <summary>Whether the owner has a pin on a file.</summary>
     Task<bool> IsPinned(Did owner, Cid cid, CancellationToken cancellation);
 
-    /// <summary>Detects the media type of a file that the owner has pinned.</summary>
+    /// <summary>Reads the first leaf of a file that the owner has pinned, which tells its type and size.</summary>
     /// <exception cref="CallRefusedException">CONTENT_UNKNOWN or CONTENT_UNAVAILABLE.</exception>
-    Task<string> DetectMediaType(Did owner, Cid cid, CancellationToken cancellation);
+    Task<byte[]> ReadStart(Did owner, Cid cid, CancellationToken cancellation);
 
     /// <summary>Unpins a file that no post will name.</summary>
     Task Release(Did owner, Cid cid, CancellationToken cancellation);
@@ -54,14 +54,14 @@ internal sealed class PostFileStore(NodeContent content, ContentStores stores) :
     public Task<bool> IsPinned(Did owner, Cid cid, CancellationToken cancellation) =>
         stores.Claims(claims => claims.Find($"{owner}", cid) is not null, cancellation);
 
-    public async Task<string> DetectMediaType(Did owner, Cid cid, CancellationToken cancellation)
+    public async Task<byte[]> ReadStart(Did owner, Cid cid, CancellationToken cancellation)
     {
         if (!await IsPinned(owner, cid, cancellation) || await content.OpenPinned(cid, cancellation) is not { } reader)
         {
             throw ErrorReason.ContentUnknown.Because($"{cid} is not among the files that {owner} has stored here");
         }
 
-        return MediaType.Of(await reader.ReadLeaf(0, cancellation));
+        return await reader.ReadLeaf(0, cancellation);
     }
 
     public Task Release(Did owner, Cid cid, CancellationToken cancellation) =>

@@ -21,6 +21,11 @@ public sealed record Explanation(bool IsShown, IReadOnlyList<Finding> Findings)
         new(isShown,
             [.. Find(post, viewer), .. ignored.Select(label => new Finding("LABEL_IGNORED", $"{Describe(label)}; {NotFollowed}"))]);
 
+    /// <summary>Points to a repost's original, if nothing else explains why the repost is not shown.</summary>
+    internal Explanation WithOriginal(PostView? original) => !IsShown && Findings.Count == 0 && original is not null
+        ? Hidden("REPOST", $"it passes on the post {original.Id}, which this node does not show you")
+        : this;
+
     internal Explanation WithMutedWord(bool hasOne) => hasOne
         ? this with { Findings = [.. Findings, new Finding("MUTED_WORD", "it has a word that you have muted, or quotes one")] }
         : this;
@@ -54,7 +59,7 @@ public sealed record Explanation(bool IsShown, IReadOnlyList<Finding> Findings)
 
         foreach (var label in view.Labels)
             yield return new("LABELED", $"{Describe(label)}; effect: {viewer.EffectOf(label.Record.Value).ToString().ToLowerInvariant()}");
-        if (view is { Document: null, Record.IsDeleted: false })
+        if (view is { Document: null, IsRepost: false, Record.IsDeleted: false })
             yield return new("BYTES_MISSING", view.Problem ?? "the node is fetching its text");
     }
 

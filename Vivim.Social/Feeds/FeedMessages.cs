@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Social.Feeds;
@@ -9,7 +10,8 @@ namespace Vivim.Social.Feeds;
 public static class FeedMessages
 {
     /// <summary>A post as a viewer sees it.</summary>
-    public static FeedPost ToMessage(this PostView view, Viewer viewer, string authorName)
+    /// <param name="profiles">Has its author's profile, and that of its original's author.</param>
+    public static FeedPost ToMessage(this PostView view, Viewer viewer, IReadOnlyDictionary<Did, ProfileView> profiles)
     {
         var (id, post, document, problem) = view;
         var attachments = post.IsDeleted ? [] : post.Latest.Files.Attachments;
@@ -18,7 +20,8 @@ public static class FeedMessages
             Id = $"{id}",
             Cursor = $"{post.Created}",
             Author = $"{post.Author}",
-            AuthorName = authorName,
+            AuthorName = profiles[post.Author].Name,
+            AuthorIsAgent = profiles[post.Author].IsAgent,
             Through = view.Through ?? "",
             TimeMs = post.TimeMs,
             Text = document?.Text ?? "",
@@ -36,7 +39,11 @@ public static class FeedMessages
             Quotes = (uint)view.Quotes,
             Reactions = { view.Reactions.Select(reaction => new ReactionCount { Emoji = reaction.Emoji, Count = (uint)reaction.Count }) },
             OwnReaction = view.OwnReaction ?? "",
-            ContentWarning = ContentWarning.Parse(document?.Text ?? "").Warning,
+            ContentWarning = document?.Warning ?? "",
+            Tags = { document?.Tags ?? [] },
+            Card = document?.Card?.ToMessage(),
+            Document = UnsafeByteOperations.UnsafeWrap(view.DocumentBytes),
+            Original = view.Original?.ToMessage(viewer, profiles),
             IsRepost = view.IsRepost,
             Reposts = (uint)view.Reposts,
             OwnRepost = $"{view.OwnRepost}",
@@ -51,12 +58,13 @@ public static class FeedMessages
     }
 
     /// <summary>A notification of the viewer.</summary>
-    public static Notification ToMessage(this NotificationView view, Viewer viewer, string actorName) => new()
+    public static Notification ToMessage(this NotificationView view, Viewer viewer, ProfileView actor) => new()
     {
         Cursor = $"{view.Cursor}",
         Kind = view.Kind,
         Actor = $"{view.Actor}",
-        ActorName = actorName,
+        ActorName = actor.Name,
+        ActorIsAgent = actor.IsAgent,
         Post = $"{view.Post}",
         IsRead = view.Cursor <= viewer.ReadUpTo,
         TimeMs = view.TimeMs,
@@ -70,6 +78,7 @@ public static class FeedMessages
         Did = $"{view.Person}",
         Name = view.Name,
         About = view.About,
+        IsAgent = view.IsAgent,
         Picture = view is { Document: not null, Revision.Files.Attachments: [var picture, ..] } ? $"{picture}" : "",
         PictureMediaType = view.Document?.Captions is [var caption, ..] ? caption.MediaType : "",
         IsMissing = view is { Revision: not null, Document: null },
@@ -89,5 +98,7 @@ public static class FeedMessages
             Cid = $"{cid}",
             MediaType = document?.Captions[i].MediaType ?? "",
             Alt = document?.Captions[i].Alt ?? "",
+            Width = document?.Captions[i].Width ?? 0,
+            Height = document?.Captions[i].Height ?? 0,
         });
 }

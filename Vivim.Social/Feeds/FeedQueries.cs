@@ -1,4 +1,5 @@
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
@@ -57,9 +58,17 @@ public sealed class FeedQueries
     /// <summary>Whether the posts of every stored block are projected.</summary>
     internal bool IsCurrent => posts.Height >= chain.StoredHeight;
 
-    /// <summary>The feed of the posts that have all words of a text.</summary>
+    private EventCursor ProjectedEnd => new((posts.Height ?? 0) + 1, 0);
+
+    /// <summary>The feed of the posts that have all words of a query, and its hashtags and author.</summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
-    public static Feed Search(string text) => new(FeedKind.Search, Match: SearchWords.QueryOf(text));
+    public static Feed Search(string text) => SearchWords.ParseQuery(text);
+
+    /// <summary>The feed of a hashtag, with or without its "#".</summary>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
+    public static Feed Tag(string text) => Hashtags.Parse(text.Trim()) is { } tag
+        ? new Feed(FeedKind.Tag) { Tags = TagTable.KeyOf(tag) }
+        : throw ErrorReason.InvalidArgument.Because($"a hashtag is one word with a letter, of at most {Hashtags.MaxBytes} bytes");
 
     /// <summary>Makes sure that later reads of posts see a height that the node has committed.</summary>
     public Task RequirePosts(ulong height, CancellationToken cancellation) => Require([posts], height, cancellation);
@@ -69,7 +78,9 @@ public sealed class FeedQueries
 
     /// <summary>Some of the persons that a person follows, ascending. The list is as new as the node's chain was at the call.</summary>
     /// <param name="caller">Whose turn the read takes.</param>
-    public async Task<List<Did>> Followees(string caller, Did follower, Did? after, int limit, CancellationToken cancellation)
+    /// <param name="withBlockers">Whether to include those who block the follower privately, as the state does.</param>
+    public async Task<List<Did>> Followees(
+        string caller, Did follower, Did? after, int limit, bool withBlockers, CancellationToken cancellation)
     {
         var needed = new EventCursor(chain.StoredHeight + 1, 0);
         await CatchUp([posts], null, cancellation);
@@ -77,14 +88,19 @@ public sealed class FeedQueries
         return await store.Search(
             caller,
             feeds => EndOf(feeds, posts) >= needed
-                ? PostTables.Followees(feeds, follower, after, limit)
+                ? PostTables.Followees(feeds, follower, after, limit, withBlockers)
                 : throw ErrorReason.FeedBehind.Because(),
             cancellation);
     }
 
-    /// <summary>Takes the deleted accounts out of the state's counts of some persons' follows. It waits for no projection.</summary>
+    /// <summary>Lists whom a person blocks for all readers. They are not among the person's followers.</summary>
     /// <param name="caller">Whose turn the read takes.</param>
-    public async Task<List<FollowCounts>> WithoutDeleted(
+    public async Task<HashSet<Did>> ListBlocked(string caller, Did person, CancellationToken cancellation) =>
+        [.. await store.Read(caller, feeds => BlockTable.ListBlocked(feeds, person), cancellation)];
+
+    /// <summary>Takes deleted and blocked accounts out of the state's counts of some persons' follows. It waits for no projection.</summary>
+    /// <param name="caller">Whose turn the read takes.</param>
+    public async Task<List<FollowCounts>> CountShownFollows(
         string caller, IReadOnlyList<Did> persons, IReadOnlyList<FollowCounts> counts, CancellationToken cancellation)
     {
         if (counts.All(count => count == default)) return [.. counts];
@@ -94,14 +110,17 @@ public sealed class FeedQueries
             count == default ? count : count.Without(DeletionTable.CountFollows(feeds, person));
     }
 
-    /// <summary>The feed of the thread that a post belongs to.</summary>
+    /// <summary>The feed of the thread that a post belongs to, or a repost's original.</summary>
     /// <exception cref="CallRefusedException">POST_NOT_FOUND.</exception>
     public async Task<Feed> ThreadOf(Viewer viewer, Hash256 id, CancellationToken cancellation)
     {
         await CatchUp([posts], null, cancellation);
-        return await store.Read(viewer.Origin, feeds => PostTables.Find(feeds, id), cancellation) is { } post
-            ? new Feed(FeedKind.Thread, post.Thread ?? id)
+        return await store.Read(viewer.Origin, FindThread, cancellation) is { } thread
+            ? new Feed(FeedKind.Thread, thread)
             : throw (posts.Height is null ? ErrorReason.FeedBehind : ErrorReason.PostNotFound).Because();
+
+        Hash256? FindThread(FeedConnection feeds) =>
+            PostTables.Resolve(feeds, id) is { } post ? PostTables.Find(feeds, post)?.Thread ?? post : null;
     }
 
     /// <summary>A page of a feed. A thread begins with its oldest post, and every other feed with its newest.</summary>
@@ -110,6 +129,12 @@ public sealed class FeedQueries
     {
         var deadline = await CatchUp([posts], at, cancellation);
         if (feed.Kind == FeedKind.Search) await Until(viewer, TextTables.IsCurrent, deadline, cancellation);
+        if (DependsOnTags(viewer, feed))
+        {
+            var projected = ProjectedEnd;
+            await Until(viewer, feeds => TextTables.IsCurrentBefore(feeds, projected), deadline, cancellation);
+        }
+
         return await Read(viewer, feed, end => RangeOf(end, at, feed.Kind == FeedKind.Thread, size), deadline, cancellation);
     }
 
@@ -125,7 +150,7 @@ public sealed class FeedQueries
         {
             if (feeds.PositionOf(posts.Name) is not { IsConsistent: true }) throw ErrorReason.FeedBehind.Because();
             found = new FeedReader(feeds, viewer.Filter).FindPosts(ids);
-            return !found.Exists(post => post.IsPending);
+            return !found.Exists(post => post.IsPending || post.Original is { IsPending: true });
         }
     }
 
@@ -134,12 +159,20 @@ public sealed class FeedQueries
     {
         await CatchUp([posts], null, cancellation);
         var deadline = new Deadline(clock, StreamPatience);
-        var page = await Read(viewer, feed, RangeUpTo, deadline, cancellation);
+        var limit = new EventCursor(ulong.MaxValue, 0);
+        if (DependsOnTags(viewer, feed))
+        {
+            // Only its document puts a post into this feed, so the stream must not pass one that is about to come.
+            limit = ProjectedEnd;
+            await Until(viewer, feeds => !TextTables.IsAnyPending(feeds, from, limit), deadline, cancellation);
+        }
+
+        var page = await Read(viewer, feed, end => RangeUpTo(end < limit ? end : limit), deadline, cancellation);
 
         // A stream sends a post only once, so the newest texts get a moment to cross the network. Older ones get none,
         // or posts without a document would add up to any delay.
         var crossing = page.Items
-            .Where(post => post is { Document: null, Record.IsDeleted: false })
+            .Where(post => post is { Document: null, IsRepost: false, Record.IsDeleted: false })
             .Select(post => post.Record.Created)
             .Where(created => created.Height + chain.CountHeights(CrossingSlots) >= posts.Height)
             .ToList();
@@ -186,8 +219,11 @@ public sealed class FeedQueries
                 var reader = new FeedReader(feeds, viewer.Filter);
                 var own = new FeedRange(post.Created, post.Created.Next(), IsOldestFirst: true, Limit: 1);
                 var isShown = reader.Posts(new Feed(FeedKind.Public), own).Count > 0;
-                return Explanation.Of(isShown, reader.ViewOf(post), reader.IgnoredLabels(id, post.Author), viewer)
+                var view = reader.ViewOf(post);
+                if (!isShown) view = view with { IsHidden = reader.IsHiddenInThread(post) };
+                return Explanation.Of(isShown, view, reader.IgnoredLabels(id, post.Author), viewer)
                     .WithMutedWord(reader.HasMutedWord(post))
+                    .WithOriginal(view.Original)
                     .WithTakedowns(store.Takedowns.Current, id, post, viewer);
             },
             cancellation);
@@ -216,6 +252,9 @@ public sealed class FeedQueries
         return Until(() => store.Read(origin, isComplete, cancellation), deadline, cancellation);
     }
 
+    private static bool DependsOnTags(Viewer viewer, Feed feed) =>
+        feed.Kind == FeedKind.Tag || (feed.Kind == FeedKind.Home && viewer.Filter.FollowedTags.Count > 0);
+
     private static EventCursor EndOf(FeedConnection feeds, Projection projection) =>
         feeds.PositionOf(projection.Name) is { IsConsistent: true } position ? position.Next : throw ErrorReason.FeedBehind.Because();
 
@@ -243,14 +282,16 @@ public sealed class FeedQueries
     {
         EventCursor? firstEnd = null;
         var page = await Page();
-        while (page.Items.Any(post => post.IsPending) && deadline.Left > TimeSpan.Zero)
+        while (ListPending(page) is [_, ..] pending && deadline.Left > TimeSpan.Zero)
         {
-            var pending = page.Items.Where(post => post.IsPending).Select(post => post.Record.Created).ToList();
             await Until(viewer, feeds => !pending.Exists(post => TextTables.IsPending(feeds, post)), deadline, cancellation);
             page = await Page();
         }
 
         return page;
+
+        static List<EventCursor> ListPending(FeedPage<PostView> page) =>
+            [.. page.Items.Select(post => post.Original ?? post).Where(post => post.IsPending).Select(post => post.Record.Created)];
 
         Task<FeedPage<PostView>> Page() => feed.Kind == FeedKind.Search
             ? store.Search(viewer.Origin, Query, cancellation)
@@ -258,7 +299,7 @@ public sealed class FeedQueries
 
         FeedPage<PostView> Query(FeedConnection feeds)
         {
-            if (feed.Kind == FeedKind.Search) TextTables.RequireIndexed(feeds);
+            if (feed.Kind is FeedKind.Search or FeedKind.Tag) TextTables.RequireIndexed(feeds);
             var end = EndOf(feeds, posts);
             var range = rangeOf(firstEnd ??= end);
             return PageOf(new FeedReader(feeds, viewer.Filter).Posts(feed, range), post => post.Record.Created, range);

@@ -38,14 +38,6 @@ public sealed class PeopleQueries
         return await ReadProfiles(origin, persons, mustBeFilled: true, cancellation);
     }
 
-    /// <summary>Reads the names for a page that was just read. A name that the node lacks is empty.</summary>
-    public async Task<Dictionary<Did, string>> GetNames(
-        Viewer viewer, IEnumerable<Did> persons, CancellationToken cancellation)
-    {
-        var profiles = await ReadProfiles(viewer.Origin, [.. persons.Distinct()], mustBeFilled: false, cancellation);
-        return profiles.ToDictionary(profile => profile.Person, profile => profile.Name);
-    }
-
     /// <summary>Reads a page of a feed, with the names of its authors. Visitors share their answers, so nobody may change one.</summary>
     /// <param name="at">The previous page's token, or null for the first page.</param>
     public Task<ListPostsResponse> ListPosts(Viewer viewer, Feed feed, EventCursor? at, int size, CancellationToken cancellation)
@@ -64,8 +56,9 @@ public sealed class PeopleQueries
     public async Task<List<FeedPost>> NameAuthors(
         Viewer viewer, IReadOnlyList<PostView> page, CancellationToken cancellation)
     {
-        var names = await GetNames(viewer, page.Select(post => post.Record.Author), cancellation);
-        return [.. page.Select(post => post.ToMessage(viewer, names[post.Record.Author]))];
+        var shown = page.Concat(page.Select(post => post.Original).OfType<PostView>());
+        var authors = await ReadForPage(viewer, shown.Select(post => post.Record.Author), cancellation);
+        return [.. page.Select(post => post.ToMessage(viewer, authors))];
     }
 
     /// <summary>Reads a page of the viewer's notifications, with the names of their actors.</summary>
@@ -82,10 +75,10 @@ public sealed class PeopleQueries
             page = Merge(page, asked, one => one.Cursor, wanted.Size);
         }
 
-        var names = await GetNames(viewer, page.Items.Select(one => one.Actor), cancellation);
+        var actors = await ReadForPage(viewer, page.Items.Select(one => one.Actor), cancellation);
         return new ListNotificationsResponse
         {
-            Notifications = { page.Items.Select(one => one.ToMessage(viewer, names[one.Actor])) },
+            Notifications = { page.Items.Select(one => one.ToMessage(viewer, actors[one.Actor])) },
             NextPageToken = $"{page.Next}",
         };
     }
@@ -171,6 +164,13 @@ public sealed class PeopleQueries
         PeopleTables.AreFilled(feeds) && feeds.PositionOf(PostProjection.TypeName) is { IsConsistent: true } position
             ? position.Next
             : throw ErrorReason.FeedBehind.Because();
+
+    /// <summary>Reads the profiles for a page that was just read. One that the node lacks is empty.</summary>
+    private async Task<Dictionary<Did, ProfileView>> ReadForPage(Viewer viewer, IEnumerable<Did> persons, CancellationToken cancellation)
+    {
+        var profiles = await ReadProfiles(viewer.Origin, [.. persons.Distinct()], mustBeFilled: false, cancellation);
+        return profiles.ToDictionary(profile => profile.Person);
+    }
 
     private async Task<List<ProfileView>> ReadProfiles(
         string origin, IReadOnlyList<Did> persons, bool mustBeFilled, CancellationToken cancellation)

@@ -13,8 +13,8 @@ namespace Vivim.Social.Feeds;
 /// </summary>
 public sealed class Preferences : IDisposable
 {
-    /// <summary>Each post of a page is compared with them all.</summary>
-    private const int MaxMutedWords = 200;
+    /// <summary>The most muted words, and the most followed tags. Each adds to the cost of a page.</summary>
+    private const int MaxTerms = 200;
 
     private readonly ContentStores stores;
     private readonly FeedSettings settings;
@@ -33,6 +33,9 @@ public sealed class Preferences : IDisposable
 
     /// <inheritdoc cref="Cache"/>
     internal PreferenceNotices? Notices { get; init; }
+
+    /// <summary>Null where no feeds follow the blocks.</summary>
+    internal PrivateBlocks? Blocks { get; init; }
 
     public Task<List<Preference>> List(Did person, string origin, CancellationToken cancellation) =>
         UseTable(origin, table => table.List($"{person}"), cancellation);
@@ -72,15 +75,21 @@ public sealed class Preferences : IDisposable
         {
             // A write that has failed for its caller may still have been committed.
             Cache?.Invalidate($"{person}");
-            if (Notices is not null) await Notices.Tell($"{person}");
+            if (Notices is not null) await Notices.Tell($"{person}", preference.Kind);
         }
+
+        if (preference.Kind == PreferenceKind.Block && Blocks is not null) await Blocks.Copy(person, cancellation);
 
         // This node's copy then holds the change, even if the database goes away before the next page.
         if (Cache is not null) await ListOrRecall(person, origin, cancellation);
 
         bool Write(PreferenceTable table)
         {
-            if (preference is { Kind: PreferenceKind.MuteWord, Value.Length: > 0 }) RequireRoom(table, person, preference.Name);
+            if (preference is { Kind: PreferenceKind.MuteWord or PreferenceKind.FollowTag, Value.Length: > 0 })
+            {
+                RequireRoom(table, person, preference);
+            }
+
             if (preference.Kind == PreferenceKind.Read) table.Change($"{person}", preference.Kind, preference.Name, MoveOn);
             else table.Set($"{person}", preference, stores.NowMs);
             return true;
@@ -99,11 +108,12 @@ public sealed class Preferences : IDisposable
         return await stores.Preferences(work, cancellation);
     }
 
-    private static void RequireRoom(PreferenceTable table, Did person, string word)
+    private static void RequireRoom(PreferenceTable table, Did person, Preference added)
     {
-        if (table.ListNames($"{person}", PreferenceKind.MuteWord).Count(other => other != word) < MaxMutedWords) return;
+        if (table.ListNames($"{person}", added.Kind).Count(other => other != added.Name) < MaxTerms) return;
+        var unit = added.Kind == PreferenceKind.MuteWord ? "muted words" : "followed tags";
         throw ErrorReason.PreferencesLimited.Because(
-            $"a person has at most {MaxMutedWords} muted words: remove one", ErrorMetadata.OfLimit(MaxMutedWords, "muted words"));
+            $"a person has at most {MaxTerms} {unit}: remove one", ErrorMetadata.OfLimit(MaxTerms, unit));
     }
 
     private Task<List<Preference>> ListOrRecall(Did person, string origin, CancellationToken cancellation) =>

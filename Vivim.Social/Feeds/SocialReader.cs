@@ -60,8 +60,11 @@ public interface ISocialReader
     /// <summary>Lists a person's friends, newest first.</summary>
     Task<ListFriendsResponse> ListFriends(Reader reader, Did person, PageRequest page, CancellationToken cancellation);
 
-    /// <summary>Takes the deleted accounts out of the state's counts of a person's follows.</summary>
-    Task<FollowCounts> WithoutDeleted(Reader reader, Did person, FollowCounts counts, CancellationToken cancellation);
+    /// <summary>Takes deleted and blocked accounts out of the state's counts of a person's follows.</summary>
+    Task<FollowCounts> CountShownFollows(Reader reader, Did person, FollowCounts counts, CancellationToken cancellation);
+
+    /// <summary>Lists whom a person blocks for all readers. They are not among the person's followers.</summary>
+    Task<HashSet<Did>> ListBlocked(Reader reader, Did person, CancellationToken cancellation);
 
     /// <summary>Lists some of the persons that a person follows, ascending.</summary>
     Task<List<Did>> ListFollowees(Reader reader, Did person, Did? after, int limit, CancellationToken cancellation);
@@ -140,10 +143,13 @@ internal sealed class SocialReader(FeedQueries feeds, PeopleQueries people, Pref
 
     public Task<List<Did>> ListFollowees(
         Reader reader, Did person, Did? after, int limit, CancellationToken cancellation) =>
-        feeds.Followees(reader.Origin, person, after, limit, cancellation);
+        feeds.Followees(reader.Origin, person, after, limit, withBlockers: false, cancellation);
 
-    public async Task<FollowCounts> WithoutDeleted(Reader reader, Did person, FollowCounts counts, CancellationToken cancellation) =>
-        (await feeds.WithoutDeleted(reader.Origin, [person], [counts], cancellation))[0];
+    public Task<HashSet<Did>> ListBlocked(Reader reader, Did person, CancellationToken cancellation) =>
+        feeds.ListBlocked(reader.Origin, person, cancellation);
+
+    public async Task<FollowCounts> CountShownFollows(Reader reader, Did person, FollowCounts counts, CancellationToken cancellation) =>
+        (await feeds.CountShownFollows(reader.Origin, [person], [counts], cancellation))[0];
 
     private Task<Viewer> GetViewer(Reader reader, CancellationToken cancellation) =>
         preferences.ViewerOf(reader.Person, reader.Origin, cancellation);

@@ -1,11 +1,12 @@
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
-using Vivim.Social.Projections;
+using Vivim.Social.Tables;
 
 namespace Vivim.Social.Feeds;
 
@@ -28,8 +29,6 @@ public sealed class Viewer
     /// <summary>The name of the read mark of notifications.</summary>
     public const string ReadMark = "notifications";
 
-    private const int MaxPhraseLength = 100;
-
     private static readonly Dictionary<string, NotificationKind> Kinds =
         Enum.GetValues<NotificationKind>().Skip(1).ToDictionary(kind => KebabCase.Of($"{kind}"));
 
@@ -51,7 +50,10 @@ public sealed class Viewer
         Filter = new FeedFilter(muted, blocked, settings.Labelers, [.. labels.Keys.Where(value => EffectOf(value) != LabelEffect.Hide)])
         {
             Reader = person,
-            MutedPhrases = [.. byKind[PreferenceKind.MuteWord].Select(word => SearchWords.PhraseOf(word.Name)).OfType<string>()],
+            HasMutedWord = byKind.Contains(PreferenceKind.MuteWord)
+                ? new MutedWords(byKind[PreferenceKind.MuteWord].Select(word => word.Name)).AreIn
+                : null,
+            FollowedTags = [.. byKind[PreferenceKind.FollowTag].Select(tag => TagTable.KeyOf(tag.Name))],
         };
         Silenced = [.. byKind[PreferenceKind.Notify].Select(kind => Kinds[kind.Name])];
         ReadUpTo = byKind[PreferenceKind.Read].Select(mark => EventCursor.Parse(mark.Value)).SingleOrDefault();
@@ -82,8 +84,11 @@ public sealed class Viewer
         var (name, value) = (preference.Name, preference.Value);
         var (isValid, form) = preference.Kind switch
         {
-            PreferenceKind.Mute or PreferenceKind.Block =>
-                (Did.TryParse(name, out var did) && did.Method == DidMethod.Vivim && value is "" or "on", "a did:vivim, and 'on'"),
+            PreferenceKind.Mute => (IsPerson(name) && value is "" or "on", "a did:vivim, and 'on'"),
+            PreferenceKind.Block => (
+                IsPerson(name) && value is "" or BlockValues.Quiet or BlockValues.Confirmed,
+                $"a did:vivim, and '{BlockValues.Quiet}' or '{BlockValues.Confirmed}'"),
+            PreferenceKind.FollowTag => (Hashtags.Parse(name) == name && value is "" or "on", "a hashtag without its '#', and 'on'"),
             PreferenceKind.Notify =>
                 (Kinds.ContainsKey(name) && value is "" or "off", $"one of {string.Join(", ", Kinds.Keys)}, and 'off'"),
             PreferenceKind.Label => (
@@ -95,16 +100,15 @@ public sealed class Viewer
                 PushNames.IsValid(name) && value is "" or "off",
                 $"one of {string.Join(", ", PushNames.Kinds)}, a did:vivim or circle:ID, and 'off'"),
             PreferenceKind.MuteWord => (
-                IsPhrase(name) && value is "" or "on",
-                $"1 to {MaxPhraseLength} characters on one line, with a letter, a digit or an emoji, and 'on'"),
+                value == "on" ? MutedWords.IsValid(name) : value.Length == 0 && name.Length <= 2 * MutedWords.MaxLength,
+                $"1 to {MutedWords.MaxLength} characters on one line, with a letter, a digit or an emoji, and 'on'"),
             PreferenceKind.DeviceName => (
-                Did.TryParseKey(name, out _) && (value.Length == 0 || ChosenName.IsValid(value, Device.MaxNameLength)),
-                $"a did:key, and a name of {ChosenName.FormOf(Device.MaxNameLength)}"),
+                Did.TryParseKey(name, out _) && (value.Length == 0 || Device.IsPrivateName(value)),
+                $"a did:key, and {Device.PrivateNameForm}"),
             _ => (false, "a known kind"),
         };
         if (!isValid) throw ErrorReason.InvalidArgument.Because($"this preference needs {form}");
     }
 
-    private static bool IsPhrase(string text) =>
-        text.EnumerateRunes().Count() <= MaxPhraseLength && !text.Any(char.IsControl) && SearchWords.PhraseOf(text) is not null;
+    private static bool IsPerson(string text) => Did.TryParse(text, out var did) && did.Method == DidMethod.Vivim;
 }

@@ -19,7 +19,8 @@ internal sealed class ChainFacts(IChain chain, string caller) : IFactSource
     private static readonly EventFilter Wanted = new([], Enum.GetValues<LedgerEventType>()
         .Where(type => type is LedgerEventType.Followed or LedgerEventType.Unfollowed
             or (>= LedgerEventType.Posted and <= LedgerEventType.Appealed)
-            or (>= LedgerEventType.RepliesLimited and <= LedgerEventType.AccountRestored)));
+            or (>= LedgerEventType.RepliesLimited and <= LedgerEventType.AccountRestored)
+            or LedgerEventType.PersonBlocked or LedgerEventType.PersonUnblocked));
 
     public ulong Height => chain.State.Height;
 
@@ -76,15 +77,22 @@ internal sealed class ChainFacts(IChain chain, string caller) : IFactSource
         return await FactsOf(events, next > from ? next : from, cancellation);
     }
 
-    /// <summary>A follow's event says all there is, so follows need no read of the state.</summary>
-    public static IEnumerable<SocialFact> EdgesOf(IEnumerable<LedgerEvent> events) =>
-        events.Where(e => e.Type is LedgerEventType.Followed or LedgerEventType.Unfollowed)
-            .Select(e => new SocialFact.Edge(e.Actor, e.Subject, e.Type == LedgerEventType.Followed ? e.Cursor : null));
+    /// <summary>Lists the facts of which an event says all there is, so that they need no read of the state.</summary>
+    public static IEnumerable<SocialFact> ListToldFacts(IEnumerable<LedgerEvent> events) => events
+        .Select<LedgerEvent, SocialFact?>(e => e switch
+        {
+            { Type: LedgerEventType.Followed } => new SocialFact.Edge(e.Actor, e.Subject, e.Cursor),
+            { Type: LedgerEventType.Unfollowed } => new SocialFact.Edge(e.Actor, e.Subject, Since: null),
+            { Type: LedgerEventType.Mentioned, Detail.Target: var post } when post != e.TransactionId =>
+                new SocialFact.LateMention(post, e.Actor, e.Subject, e.Cursor),
+            _ => null,
+        })
+        .OfType<SocialFact>();
 
     private async Task<FactBatch> FactsOf(List<LedgerEvent> events, EventCursor next, CancellationToken cancellation)
     {
         List<byte[]> keys = [.. events.SelectMany(SocialKey.ChangedBy)];
         var values = keys.Count == 0 ? [] : (await chain.State.Get(caller, keys, cancellation)).Value;
-        return new FactBatch([.. EdgesOf(events), .. keys.Zip(values, SocialFact.Of)], next);
+        return new FactBatch([.. ListToldFacts(events), .. keys.Zip(values, SocialFact.Of)], next);
     }
 }

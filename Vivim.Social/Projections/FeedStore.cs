@@ -1,4 +1,5 @@
 using Vivim.Actors.Dispatch;
+using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
@@ -98,6 +99,10 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
     /// <summary>The document of a present post or profile. Null if the database lacks it, or cannot tell.</summary>
     public Task<byte[]?> FindDocument(Cid file, CancellationToken cancellation) =>
         LookUp(feeds => TextTables.Find(feeds, file.Digest), fallback: null, cancellation);
+
+    /// <summary>For those of some posts that only their documents show to be reposts, the originals. None if the database cannot tell.</summary>
+    public Task<Dictionary<Hash256, Hash256>> FindEarlyReposts(IReadOnlyCollection<Hash256> ids, CancellationToken cancellation) =>
+        LookUp(feeds => PostTables.FindEarlyReposts(feeds, ids), fallback: [], cancellation);
 
     /// <summary>Who has published a file. Nobody, if the database cannot tell.</summary>
     public Task<FileUse> FindUse(Cid file, CancellationToken cancellation) => LookUp(

@@ -43,6 +43,7 @@ internal sealed class PostProjection(IFactSource source, FeedStore store, IPostC
         PostTables.Clear(feeds);
         PeopleTables.Clear(feeds);
         ThreadTables.Clear(feeds);
+        BlockTable.ClearPublic(feeds);
         DeletionTable.Clear(feeds);
     }
 
@@ -51,6 +52,7 @@ internal sealed class PostProjection(IFactSource source, FeedStore store, IPostC
         PostTables.Apply(feeds, fact);
         PeopleTables.Apply(feeds, fact);
         ThreadTables.Apply(feeds, fact);
+        BlockTable.Apply(feeds, fact);
         DeletionTable.Apply(feeds, fact);
         if (fact is SocialFact.Post post) Volatile.Write(ref newestPostHeight, Math.Max(newestPostHeight, post.Record.Created.Height));
     }

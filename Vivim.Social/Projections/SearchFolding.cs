@@ -1,5 +1,6 @@
 using System.Text;
 using ICU4N.Text;
+using Vivim.Protocol.Feeds;
 
 namespace Vivim.Social.Projections;
 
@@ -17,7 +18,7 @@ internal static class SearchFolding
     {
         if (Ascii.IsValid(text)) return text.ToLowerInvariant();
 
-        var caseless = Normalizer2.NFKCCaseFoldInstance.Normalize(Prepare(text));
+        var caseless = Scripts.FoldCase(Prepare(text));
         var plain = new StringBuilder();
         foreach (var character in Normalizer2.NFDInstance.Normalize(caseless[..Math.Min(caseless.Length, MaxLength)]))
         {
@@ -41,15 +42,10 @@ internal static class SearchFolding
         .Replace("⁉", "❗❓")
         .ToString();
 
-    private static bool IsAccent(char mark) => mark
+    private static bool IsAccent(char mark) => Scripts.IsOptionalPoint(mark) || mark
         // The general blocks, as Latin, Greek and Cyrillic use them.
         is (>= '\u0300' and <= '\u036F') or (>= '\u0483' and <= '\u0489') or (>= '\u1AB0' and <= '\u1AFF')
         or (>= '\u1DC0' and <= '\u1DFF') or (>= '\u20D0' and <= '\u20DC') or (>= '\uFE20' and <= '\uFE2F')
-        // Hebrew points and cantillation, without the hyphen.
-        or (>= '\u0591' and <= '\u05BD') or (>= '\u05BF' and <= '\u05C7')
-        // Arabic vowels, hamza, Quranic signs and the stretching stroke, and Syriac vowels.
-        or (>= '\u0610' and <= '\u061A') or '\u0640' or (>= '\u064B' and <= '\u065F') or '\u0670'
-        or (>= '\u06D6' and <= '\u06ED') or (>= '\u0730' and <= '\u074A')
         // The nukta of Indic scripts, Vedic accents, and the gemination marks of Ethiopic.
         or '\u093C' or '\u09BC' or '\u0A3C' or '\u0ABC' or '\u0B3C' or '\u0CBC'
         or (>= '\u0951' and <= '\u0954') or (>= '\u135D' and <= '\u135F');

@@ -1,7 +1,11 @@
-using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Keys;
+using Vivim.Social.Tables;
+using FeedKind = Vivim.Protocol.V1.FeedKind;
 
 namespace Vivim.Social.Projections;
 
@@ -12,6 +16,7 @@ namespace Vivim.Social.Projections;
 /// </summary>
 internal static partial class SearchWords
 {
+    private const string AuthorMark = "from:";
     private const int MaxQueryLength = 2_000;
     private const int MaxQueryWords = 64;
     private const int MaxWordLength = 64;
@@ -26,9 +31,6 @@ internal static partial class SearchWords
 
     /// <summary>Begins the token of an emoji. It is a letter to the index, and folding leaves it in no word.</summary>
     private const char EmojiMark = 'ª';
-
-    /// <summary>The emoji that Unicode files as mathematics or punctuation, and the frame of a keycap.</summary>
-    private const string OtherEmoji = "©®↔◻◼◽◾⤴⤵〰〽\u20E3";
 
     /// <summary>People write the same link with and without these parts.</summary>
     [GeneratedRegex(@"\b(?:https?://(?:www\.)?|www\.)(?=\w)", RegexOptions.IgnoreCase, matchTimeoutMilliseconds: 1_000)]
@@ -47,27 +49,45 @@ internal static partial class SearchWords
     {
         var runs = Split(text);
         if (text.Contains(NonJoiner, StringComparison.Ordinal)) runs.AddRange(Split(Separate(text)).Except(runs).ToList());
-        return Join(runs);
+        var stems = runs.SelectMany(run => Scripts.ListStems(run.Text, isLoose: true)).Distinct();
+        return Join([.. runs, .. stems.Select(stem => new Run(stem, RunKind.Spaced))]);
     }
 
-    /// <summary>
-    /// How a phrase occurs among the tokens of a text, if those have a space at either end. Null if it has no word.
-    /// In a script without spaces, its last character may begin a pair.
-    /// </summary>
-    public static string? PhraseOf(string text) => Split(LinkStart.Replace(text, " ")) switch
+    /// <summary>Reads a query: its words, and the hashtags and the author that it asks for.</summary>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
+    public static Feed ParseQuery(string query)
     {
-        [] => null,
-        [.., { Kind: RunKind.Unspaced }] runs => $" {Join(runs)}",
-        var runs => $" {Join(runs)} ",
-    };
+        if (query.Length > MaxQueryLength) throw Refuse($"has at most {MaxQueryLength} characters");
+        List<string> words = [];
+        SortedSet<string> tags = new(StringComparer.Ordinal);
+        Did? author = null;
+        foreach (var word in query.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (word.StartsWith($"{AuthorMark}did:", StringComparison.Ordinal))
+            {
+                author = author is null && Did.TryParse(word[AuthorMark.Length..], out var did) && did.Method == DidMethod.Vivim
+                    ? did
+                    : throw Refuse($"names one author at most, as {AuthorMark} and a whole did:vivim");
+                continue;
+            }
 
-    /// <summary>
-    /// The FTS5 query for posts that have all words of a text. Tokens hold only letters and digits, so no syntax gets through.
-    /// </summary>
-    /// <exception cref="CallRefusedException">INVALID_ARGUMENT: the text is too long, or has no word or too many.</exception>
-    public static string QueryOf(string text) => BuildQuery(text, wordSuffix: "");
+            var found = Hashtags.Find(word);
+            tags.UnionWith(found.Select(TagTable.KeyOf));
+            if (found.Count == 0) words.Add(word);
+        }
 
-    /// <summary>As <see cref="QueryOf"/>, but each word may be only a beginning. Null if the text has no word.</summary>
+        if (tags.Count > MaxQueryWords) throw Refuse($"has at most {MaxQueryWords} hashtags");
+        var text = string.Join(' ', words);
+        var needsWords = (tags.Count == 0 && author is null) || Split(text).Count > 0;
+        return new Feed(FeedKind.Search, Match: needsWords ? BuildQuery(text, wordSuffix: "") : "")
+        {
+            Tags = string.Join(' ', tags),
+            Author = author,
+        };
+    }
+
+    /// <summary>The FTS5 query for names that have words with all these beginnings. Null if the text has no word.</summary>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT: the text is too long, or has too many words.</exception>
     public static string? PrefixQueryOf(string text) =>
         text.Length <= MaxQueryLength && Split(text).Count == 0 ? null : BuildQuery(text, wordSuffix: "*");
 
@@ -75,6 +95,7 @@ internal static partial class SearchWords
         ? string.Join(' ', Pairs(run.Text).Append($"{run.Text.EnumerateRunes().Last()}"))
         : Word(run.Text)));
 
+    /// <summary>Tokens hold only letters and digits, so no syntax of FTS5 gets through.</summary>
     private static string BuildQuery(string text, string wordSuffix)
     {
         if (text.Length > MaxQueryLength) throw Refuse($"has at most {MaxQueryLength} characters");
@@ -152,22 +173,10 @@ internal static partial class SearchWords
         run.EnumerateRunes().Zip(run.EnumerateRunes().Skip(1), (first, second) => $"{first}{second}");
 
     /// <summary>A skin tone is of no kind, so an emoji is found in all its tones.</summary>
-    private static RunKind Classify(Rune rune) => Rune.GetUnicodeCategory(rune) switch
-    {
-        UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark => ClassifyLetter(rune),
-        _ when Rune.IsLetterOrDigit(rune) => ClassifyLetter(rune),
-        UnicodeCategory.OtherSymbol when rune.Value is > 0x2000 and not 0xFFFD => RunKind.Emoji,
-        UnicodeCategory.OtherNotAssigned when rune.Value is >= 0x1F000 and <= 0x1FAFF => RunKind.Emoji,
-        _ when rune.IsBmp && OtherEmoji.Contains((char)rune.Value) => RunKind.Emoji,
-        _ => RunKind.None,
-    };
-
-    /// <summary>Thai, Lao, Tibetan, Myanmar, Khmer, kana, Han and Hangul. Korean has spaces, but joins particles to its words.</summary>
-    private static RunKind ClassifyLetter(Rune rune) => rune.Value
-        is (>= 0x0E00 and <= 0x109F) or (>= 0x1780 and <= 0x17FF) or (>= 0x3005 and <= 0x9FFF) or (>= 0xAC00 and <= 0xD7AF)
-        or (>= 0xF900 and <= 0xFAFF) or (>= 0x20000 and <= 0x323AF)
-        ? RunKind.Unspaced
-        : RunKind.Spaced;
+    private static RunKind Classify(Rune rune) =>
+        Scripts.IsPartOfWord(rune) ? (Scripts.IsUnspaced(rune) ? RunKind.Unspaced : RunKind.Spaced)
+        : Scripts.IsEmoji(rune) ? RunKind.Emoji
+        : RunKind.None;
 
     private static bool IsRegional(Rune rune) => rune.Value is >= 0x1F1E6 and <= 0x1F1FF;
 

@@ -4,7 +4,6 @@ using Vivim.Actors.Workers;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Feeds;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Documents;
 using Vivim.Social.Content.Outsiders;
@@ -120,9 +119,8 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         return new WorkerHealth(waiting > TolerableWaiting ? HealthStatus.Degraded : HealthStatus.Healthy, $"{waiting} posts wait");
     }
 
-    private static string GetWords(Document document, bool isProfile) => SearchWords.Of(isProfile
-        ? ProfileView.NameOf(document)
-        : string.Join('\n', document.Captions.Select(caption => caption.Alt).Prepend(document.Text)));
+    private static string GetWords(Document document, bool isProfile) =>
+        SearchWords.Of(isProfile ? document.Name : string.Join('\n', document.ListTextsWithAlts()));
 
     private static Reach ReachOf(MissingText missing) =>
         missing.Attempts >= DiallingAttempt ? Reach.Network : (Reach)Math.Min(missing.Attempts, (int)Reach.Strangers);
@@ -229,10 +227,11 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
                 return pauses < 0 ? feeds => TextTables.Postpone(feeds, missing, problem, 1 + missing.Attempts) : Retry(problem, pauses);
             }
 
-            var words = GetWords(missing.Revision.Open(bytes, missing.Author), missing.IsProfile);
+            var document = missing.Revision.Open(bytes, missing.Author, TextTables.KindOf(missing.Key));
+            var words = GetWords(document, missing.IsProfile);
             return feeds =>
             {
-                if (TextTables.Store(feeds, missing, bytes, words)) stored.Enqueue((cid, bytes));
+                if (TextTables.Store(feeds, missing, bytes, document, words)) stored.Enqueue((cid, bytes));
             };
         }
         catch (MalformedException e)

@@ -55,9 +55,9 @@ internal sealed class ContentReview(FeedStore store, FeedQueries queries, NodeCo
         var described = await store.Read(Caller, feeds => Describe(feeds, target), cancellation);
         if (described.Missing.Length > 0 && Did.TryParse(described.Author, out var author)
             && await store.Read(Caller, feeds => FindRevision(feeds, target, author), cancellation) is { } revision
-            && await FindUnindexed(revision, author, cancellation) is { } document)
+            && await FindUnindexed(revision, author, target, cancellation) is { } document)
         {
-            described.Text = document.Text;
+            described.Text = JoinTexts(document);
             described.Missing = "";
             described.Attachments.Clear();
             described.Attachments.AddRange(FeedMessages.ToMessages(revision.Files.Attachments, document));
@@ -106,20 +106,23 @@ internal sealed class ContentReview(FeedStore store, FeedQueries queries, NodeCo
         return bytes;
     }
 
+    private static string JoinTexts(Document? document) => string.Join('\n', document?.ListTexts() ?? []);
+
     private static Revision? FindRevision(FeedConnection feeds, Target target, Did author) =>
         PostTables.Find(feeds, target.Hash) switch
         {
             null => PeopleTables.ReadStoredProfile(feeds, author).Revision,
-            { IsDeleted: false } post => post.Latest,
+            { IsDeleted: false, IsRepost: false } post => post.Latest,
             _ => null,
         };
 
     /// <summary>The cluster may hold a text that the feeds lack, because it is new or taken down.</summary>
-    private async Task<Document?> FindUnindexed(Revision revision, Did author, CancellationToken cancellation)
+    private async Task<Document?> FindUnindexed(Revision revision, Did author, Target target, CancellationToken cancellation)
     {
         try
         {
-            return revision.Open(await ReadFile(revision.Files.Document, Document.MaxSize, cancellation), author);
+            var kind = target.Kind == TargetKind.Person ? DocumentKind.Profile : DocumentKind.Post;
+            return revision.Open(await ReadFile(revision.Files.Document, Document.MaxSize, cancellation), author, kind);
         }
         catch (Exception e) when (e is CallRefusedException or MalformedException)
         {
@@ -167,8 +170,8 @@ internal sealed class ContentReview(FeedStore store, FeedQueries queries, NodeCo
         {
             Author = $"{post.Author}",
             TimeMs = post.TimeMs,
-            Text = view.Document?.Text ?? "",
-            Missing = view.Document is null ? missing : "",
+            Text = JoinTexts(view.Document),
+            Missing = view.Document is null && (post.IsDeleted || !post.IsRepost) ? missing : "",
             Attachments = { FeedMessages.ToMessages(post.IsDeleted ? [] : post.Latest.Files.Attachments, view.Document) },
             Labels = { view.Labels.Select(Explanation.Describe) },
         };
@@ -177,7 +180,7 @@ internal sealed class ContentReview(FeedStore store, FeedQueries queries, NodeCo
     private static ReviewedContent DescribeProfile(ProfileView profile) => new()
     {
         Author = $"{profile.Person}",
-        Text = profile.Document?.Text ?? "",
+        Text = JoinTexts(profile.Document),
         Missing = profile.Document is null ? "this node has no profile of this person" : "",
         Attachments = { FeedMessages.ToMessages(profile.Revision?.Files.Attachments ?? [], profile.Document) },
     };

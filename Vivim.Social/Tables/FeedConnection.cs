@@ -25,8 +25,12 @@ internal sealed class FeedConnection : IDisposable
         connection.CreateFunction("has_takedowns", () => takedowns.Current.Reasons.Count > 0, isDeterministic: true);
         connection.CreateFunction(
             "is_taken_down", (byte[]? hash) => hash is not null && takedowns.Current.Reasons.ContainsKey(new Hash256(hash)));
-        connection.CreateFunction("is_empty_document", (byte[] bytes) => Document.FromBytes(bytes).IsEmpty, isDeterministic: true);
+        connection.CreateFunction("mutes_words", () => HasMutedWord is not null, isDeterministic: true);
+        connection.CreateFunction("has_muted_word", (byte[] bytes) => HasMutedWord!(Document.FromBytes(bytes)));
     }
+
+    /// <summary>Matches the muted words of the reader whose statement runs. Null if there are none.</summary>
+    internal Func<Document, bool>? HasMutedWord { get; set; }
 
     internal TakedownFilter Takedowns { get; }
 

@@ -34,7 +34,9 @@ internal sealed class FeedDatabase : IDisposable
         new Migration(5, TextTables.DigestSchema),
         new Migration(6, ProfileFileTable.Schema),
         new Migration(7, ThreadTables.Schema + DeletionTable.Schema + PostTables.QuoterIndex),
-        new Migration(8, WithdrawnFiles.Schema));
+        new Migration(8, WithdrawnFiles.Schema),
+        new Migration(9, ResponseTables.Schema + TagTable.Schema + BlockTable.Schema + NotificationTable.MentionIndex),
+        new Migration(10, TextTables.ResetIndexes + TextTables.RetryInvalid));
 
     private const int Interrupted = 9;
     private const int StepsPerCheck = 20_000;
@@ -191,6 +193,7 @@ internal sealed class FeedDatabase : IDisposable
         TextTables.FillDigests(writer);
         writer.Transact(ProfileFileTable.Backfill);
         writer.Transact(PostTables.BackfillEdits);
+        writer.Transact(ResponseTables.Backfill);
     }
 
     private void Replace()

@@ -6,101 +6,81 @@ using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
+using static Vivim.Social.Tables.FeedSql;
 
 namespace Vivim.Social.Tables;
 
 // Turns the cursors of a page into views, with a few statements for a page of any size.
 internal sealed partial class FeedReader
 {
-    private const int MaxReactions = 8;
     private const int MaxLabels = 16;
 
-    /// <summary>
-    /// Keyboards differ in the variation selectors that they add to an emoji. The spelling in colour stands for all.
-    /// </summary>
-    private static readonly string ReactionCounts = $"""
-        SELECT json_group_array(json_array(emoji, total) ORDER BY total DESC, emoji) FROM (
-          SELECT coalesce(max(emoji) FILTER (WHERE instr(emoji, char(0xFE0F))), min(emoji)) emoji, count(*) total
-          FROM (SELECT * FROM reaction WHERE post = own.id LIMIT {MaxCount}) r WHERE {IsSeen("r.person")}
-          GROUP BY replace(replace(r.emoji, char(0xFE0F), ''), char(0xFE0E), '') ORDER BY 2 DESC, 1 LIMIT {MaxReactions})
-        """;
-
-    private static readonly string ViewStatement = $"""
-        SELECT own.cursor, own.id, own.author, name.hash, own.record, document.bytes, missing.problem,
-          {CountOf("parent")} AS replies, {CountOf("quote")} AS quotes, {CountOf("quote", IsRepost)} AS reposts,
+    private const string ViewStatement = """
+        SELECT own.cursor, own.id, own.author, own.is_repost, name.hash, own.record, document.bytes, missing.problem,
           (SELECT device FROM attribution WHERE post = own.id) AS device,
-          CASE WHEN EXISTS (SELECT 1 FROM reaction WHERE post = own.id) THEN ({ReactionCounts}) END AS reactions,
           (SELECT value FROM reply_limit WHERE post = own.thread) AS reply_limit,
           own.id IN (SELECT post FROM hidden_reply) AS is_hidden,
+          CASE WHEN own.is_repost AND NOT own.is_deleted THEN (SELECT cursor FROM post WHERE id = own.quote) END AS original,
           CASE WHEN own.parent > 0 THEN (
             SELECT hash FROM post first CROSS JOIN name n ON n.id = author WHERE first.id = own.thread) END AS thread_author
         FROM post own CROSS JOIN name ON name.id = own.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
-        WHERE own.cursor IN (SELECT value FROM json_each($5))
+        WHERE own.cursor IN (SELECT value FROM json_each($0))
         """;
-
-    private static string CountOf(string column, string condition = "1") =>
-        $"(SELECT count(*) FROM (SELECT * FROM post WHERE {column} = own.id AND {column} > 0 LIMIT {MaxCount}) p "
-        + $"WHERE NOT p.is_deleted AND {condition} AND NOT {IsHidden} AND {PostIsSeen})";
-
-    private static bool IsSameEmoji(string one, string other) => WithoutSelectors(one).SequenceEqual(WithoutSelectors(other));
-
-    private static IEnumerable<char> WithoutSelectors(string emoji) =>
-        emoji.Where(unit => unit is not ('\uFE0E' or '\uFE0F'));
 
     private static ViewRow ReadViewRow(SqliteDataReader row)
     {
         var record = PostRecord.FromBytes((byte[])row["record"]);
-        var document = row["bytes"] is byte[] bytes ? Document.FromBytes(bytes) : null;
-        var reactions = row["reactions"] as string;
+        var bytes = row["bytes"] as byte[];
+        var document = bytes is null ? null : Document.FromBytes(bytes);
         var view = new PostView(new Hash256((byte[])row["hash"]), record, document, row["problem"] as string)
         {
-            Replies = row.GetInt32("replies"),
-            Quotes = row.GetInt32("quotes"),
+            DocumentBytes = document is not null && PostDocuments.NeedsBytes(bytes, document, record) ? bytes : null,
+            IsRepost = row.GetBoolean("is_repost"),
             Through = row["device"] as string,
-            Reposts = row.GetInt32("reposts"),
             ReplyLimit = (ReplyLimit)(row["reply_limit"] as long? ?? 0),
             IsHidden = row.GetBoolean("is_hidden"),
             ThreadAuthor = record.ReplyTo is null ? record.Author
                 : row["thread_author"] is byte[] first ? PersonOf(first) : null,
-            Reactions = reactions is null || record.IsDeleted ? [] : ParseReactions(reactions),
         };
         return new ViewRow(
             row.GetInt64("cursor"),
             row.GetInt64("author"),
-            new StoredView(view, row.GetInt64("id"), reactions is not null));
-    }
-
-    private static List<(string Emoji, int Count)> ParseReactions(string json)
-    {
-        using var pairs = JsonDocument.Parse(json);
-        return [.. pairs.RootElement.EnumerateArray().Select(pair => (pair[0].GetString()!, pair[1].GetInt32()))];
+            new StoredView(view, row.GetInt64("id"), row["original"] as long? ?? 0));
     }
 
     private List<PostView> ReadViews(List<long> cursors)
     {
-        var views = new Dictionary<long, StoredView>(cursors.Count);
-        foreach (var cursor in cursors)
-        {
-            if (sharedContext is not null && feeds.Views?.FindPost(cursor, sharedContext, feeds.ViewVersion) is { } cached)
-            {
-                views[cursor] = cached;
-            }
-        }
-
-        foreach (var (cursor, _, stored) in BuildViews(cursors.FindAll(cursor => !views.ContainsKey(cursor))))
-        {
-            views[cursor] = stored;
-            if (sharedContext is not null) feeds.Views?.AddPost(cursor, sharedContext, stored, feeds.ViewVersion);
-        }
-
-        return AddRefusals(AddOwnReactions(AddOwnReposts(cursors.ConvertAll(cursor => views[cursor]))));
+        var stored = new Dictionary<long, StoredView>(cursors.Count);
+        LoadShared(cursors, stored);
+        LoadShared([.. stored.Values.Select(view => view.OriginalCursor).Where(cursor => cursor > 0)], stored);
+        var views = stored.Keys.Zip(AddRefusals(AddOwnResponses(SubtractMuted([.. stored.Values])))).ToDictionary();
+        return cursors.ConvertAll(cursor =>
+            stored[cursor].OriginalCursor is > 0 and var original ? views[cursor] with { Original = views[original] } : views[cursor]);
     }
 
-    private List<ViewRow> BuildViews(List<long> cursors)
+    /// <summary>Adds views as readers without mutes see them. All readers share those, and take them from the cache.</summary>
+    private void LoadShared(List<long> cursors, Dictionary<long, StoredView> views)
     {
-        if (cursors.Count == 0) return [];
-        var rows = Query(ViewStatement, ReadViewRow, JsonSerializer.Serialize(cursors));
-        if (filter[2] is "[]") return rows;
+        var context = new ViewContext(feeds.Takedowns.Current, filter.Labelers, filter.Passed);
+        foreach (var cursor in cursors)
+        {
+            if (feeds.Views?.FindPost(cursor, context, feeds.ViewVersion) is { } cached) views[cursor] = cached;
+        }
+
+        var lacking = cursors.FindAll(cursor => !views.ContainsKey(cursor));
+        if (lacking.Count == 0) return;
+        var rows = AddLabels(feeds.Query(ViewStatement, ReadViewRow, JsonSerializer.Serialize(lacking)));
+        var counter = new ResponseCounter(feeds, filter with { Muted = FilterValues.None, Blocked = FilterValues.None });
+        foreach (var (row, counted) in rows.Zip(counter.Count(rows.ConvertAll(row => row.Stored))))
+        {
+            views[row.Cursor] = counted;
+            feeds.Views?.AddPost(row.Cursor, context, counted, feeds.ViewVersion);
+        }
+    }
+
+    private List<ViewRow> AddLabels(List<ViewRow> rows)
+    {
+        if (filter.Labelers == FilterValues.None) return rows;
         var labels = ReadLabels(rows.ConvertAll(row => row.Stored.Row), rows.ConvertAll(row => row.Author), "IN");
         return
         [
@@ -109,20 +89,36 @@ internal sealed partial class FeedReader
         ];
     }
 
-    private List<StoredView> AddOwnReposts(List<StoredView> page)
+    private List<StoredView> SubtractMuted(List<StoredView> page)
     {
-        var reposted = page.Where(stored => stored.View.Reposts > 0).Select(stored => stored.Row).ToList();
-        if (readerId == 0 || reposted.Count == 0) return page;
+        if (filter is { Muted: FilterValues.None, Blocked: FilterValues.None }) return page;
+        var counter = new ResponseCounter(feeds, filter);
+        var affected = counter.FindAffected(page, wanted.Muted.Count);
+        if (affected.Count == 0) return page;
+        var counted = counter.Count(page.FindAll(stored => affected.Contains(stored.Row))).ToDictionary(stored => stored.Row);
+        return page.ConvertAll(stored => counted.GetValueOrDefault(stored.Row, stored));
+    }
+
+    private List<PostView> AddOwnResponses(List<StoredView> page)
+    {
+        var answered = page.Where(stored => stored.Responses > 0).Select(stored => stored.Row).ToList();
+        if (filter.Reader == 0 || answered.Count == 0) return page.ConvertAll(stored => stored.View);
         var own = feeds.Query(
             $"""
-            SELECT p.quote, hash FROM post p INDEXED BY post_by_quoter CROSS JOIN name USING (id)
-            WHERE p.author = $0 AND p.quote IN (SELECT value FROM json_each($1)) AND {IsRepost} GROUP BY p.quote
+            SELECT post, emoji, (SELECT hash FROM name WHERE id = source) AS repost FROM response
+            WHERE person = $0 AND post IN (SELECT value FROM json_each($1)) AND kind >= {(int)ResponseKind.Repost}
             """,
-            row => KeyValuePair.Create(row.GetInt64("quote"), new Hash256((byte[])row["hash"])),
-            readerId,
-            JsonSerializer.Serialize(reposted)).ToDictionary();
-        return page.ConvertAll(stored =>
-            own.TryGetValue(stored.Row, out var repost) ? stored with { View = stored.View with { OwnRepost = repost } } : stored);
+            row => new OwnResponse(row.GetInt64("post"), row.GetString("emoji"), row["repost"] is byte[] id ? new Hash256(id) : null),
+            filter.Reader,
+            JsonSerializer.Serialize(answered)).ToLookup(response => response.Post);
+        return page.ConvertAll(stored => own[stored.Row].Aggregate(stored.View, Add));
+
+        static PostView Add(PostView view, OwnResponse response)
+        {
+            if (response.Repost is not null) return view with { OwnRepost = response.Repost };
+            var shown = view.Reactions.FirstOrDefault(one => ResponseCounter.IsSameEmoji(one.Emoji, response.Emoji)).Emoji;
+            return view with { OwnReaction = shown ?? response.Emoji };
+        }
     }
 
     private List<PostView> AddRefusals(List<PostView> page)
@@ -137,24 +133,10 @@ internal sealed partial class FeedReader
     private bool MayReply(PostView post)
     {
         var first = post.Record.Thread is { } thread ? PostTables.Find(feeds, thread) : post.Record;
-        if (reader is not { } person || first is null) return false;
+        if (wanted.Reader is not { } person || first is null) return false;
         var follows = feeds.Query(
-            "SELECT 1 FROM follow WHERE follower = $0 AND followee = $1", _ => 1, feeds.Find(first.Author.Identifier), readerId);
+            "SELECT 1 FROM follow WHERE follower = $0 AND followee = $1", _ => 1, feeds.Find(first.Author.Identifier), filter.Reader);
         return first.AcceptsReplyOf(person, post.ReplyLimit, isFollowed: follows.Count > 0);
-    }
-
-    private List<PostView> AddOwnReactions(List<StoredView> page)
-    {
-        var reacted = page.Where(stored => stored.HasReactions).Select(stored => stored.Row).ToList();
-        if (readerId == 0 || reacted.Count == 0) return page.ConvertAll(stored => stored.View);
-        var own = feeds.Query(
-            "SELECT post, emoji FROM reaction WHERE person = $0 AND post IN (SELECT value FROM json_each($1))",
-            row => KeyValuePair.Create(row.GetInt64("post"), row.GetString("emoji")),
-            readerId,
-            JsonSerializer.Serialize(reacted)).ToDictionary();
-        return page.ConvertAll(stored => own.TryGetValue(stored.Row, out var emoji)
-            ? stored.View with { OwnReaction = stored.View.Reactions.FirstOrDefault(one => IsSameEmoji(one.Emoji, emoji)).Emoji ?? emoji }
-            : stored.View);
     }
 
     /// <summary>For each post, some of the labels on it or on its author.</summary>
@@ -181,4 +163,7 @@ internal sealed partial class FeedReader
     }
 
     private sealed record ViewRow(long Cursor, long Author, StoredView Stored);
+
+    /// <summary>The reader's reaction to a post, or the id of their repost of it.</summary>
+    private sealed record OwnResponse(long Post, string Emoji, Hash256? Repost);
 }

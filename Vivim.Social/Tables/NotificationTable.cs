@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -20,15 +21,20 @@ internal static class NotificationTable
         CREATE INDEX IF NOT EXISTS notification_of_reaction ON notification (post, actor) WHERE kind = 4;
         """;
 
+    /// <summary>Kind 3 is a mention. The state does not name those whom an edit has dropped.</summary>
+    internal const string MentionIndex = "CREATE INDEX notification_of_mention ON notification (post) WHERE kind = 3;";
+
     public static void Clear(FeedConnection feeds) => feeds.Execute("DELETE FROM notification");
 
     public static void Apply(FeedConnection feeds, SocialFact fact)
     {
         switch (fact)
         {
-            case SocialFact.Post { Record: var post, Id: var id }:
-                foreach (var (recipient, kind) in Recipients(post).DistinctBy(cause => cause.Person))
-                    Set(feeds, recipient, post.Author, kind, id, post.IsDeleted ? null : post.Created);
+            case SocialFact.Post post:
+                PutPost(feeds, post.Id, post.Record);
+                break;
+            case SocialFact.LateMention late:
+                Set(feeds, late.Person, late.Author, NotificationKind.Mention, late.PostId, late.Since);
                 break;
             case SocialFact.Edge edge:
                 Set(feeds, edge.Followee, edge.Follower, NotificationKind.Follow, null, edge.Since);
@@ -54,6 +60,26 @@ internal static class NotificationTable
                 break;
         }
     }
+
+    /// <summary>
+    /// A batch has an edit's late mentions before its post. The post keeps their cursors, so that they are new to their
+    /// readers, and removes those that do not count. After a rebuild, every mention has the post's cursor.
+    /// </summary>
+    private static void PutPost(FeedConnection feeds, Hash256 id, PostRecord post)
+    {
+        var earlier = post.Edits == 0 ? [] : TakeMentions(feeds, feeds.Name(id));
+        foreach (var (recipient, kind) in Recipients(post).DistinctBy(cause => cause.Person))
+        {
+            var since = kind == NotificationKind.Mention ? earlier.GetValueOrDefault(feeds.Name(recipient), post.Created) : post.Created;
+            Set(feeds, recipient, post.Author, kind, id, post.IsDeleted ? null : since);
+        }
+    }
+
+    /// <returns>The cursors of the removed mentions, by their recipients.</returns>
+    private static Dictionary<long, EventCursor> TakeMentions(FeedConnection feeds, long post) => feeds.Query(
+        "DELETE FROM notification WHERE post = $0 AND kind = 3 RETURNING recipient, cursor",
+        row => KeyValuePair.Create(row.GetInt64("recipient"), FeedConnection.CursorOf(row.GetInt64("cursor"))),
+        post).ToDictionary();
 
     /// <summary>A person whom a post concerns in several ways hears of the first.</summary>
     private static IEnumerable<(Did Person, NotificationKind Kind)> Recipients(PostRecord post)

@@ -135,7 +135,7 @@ internal static class PeopleTables
     {
         if (row.GetBoolean("is_deleted")) return CreateEmpty(person) with { IsDeleted = true };
         if (row["record"] is not byte[] record) return CreateEmpty(person);
-        var document = row["bytes"] is byte[] bytes ? Document.FromBytes(bytes) : null;
+        var document = row["bytes"] is byte[] bytes ? Document.FromBytes(bytes, DocumentKind.Profile) : null;
         return new ProfileView(person, Revision.FromBytes(record), document, IsPending: row.GetBoolean("is_pending"));
     }
 

@@ -1,4 +1,5 @@
 using System.Data;
+using System.Text.Json;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
@@ -40,36 +41,70 @@ internal static class PostTables
     /// <summary>Empties the projection, and the texts of its posts.</summary>
     public static void Clear(FeedConnection feeds)
     {
-        foreach (var table in (string[])["post", "post_file", "unreleased", "follow", "reaction", "label"])
+        foreach (var table in (string[])["post", "post_file", "unreleased", "follow", "label"])
             feeds.Execute($"DELETE FROM {table}");
+        ResponseTables.Clear(feeds);
         TextTables.Clear(feeds);
     }
 
-    public static void Apply(FeedConnection feeds, SocialFact fact) => _ = fact switch
+    public static void Apply(FeedConnection feeds, SocialFact fact)
     {
-        SocialFact.Post post => Put(feeds, post.Id, post.Record),
-        SocialFact.OldRevision old => WithdrawnFiles.AddRevision(feeds, feeds.Name(old.PostId), old.Record.Files),
-        SocialFact.Edge edge => feeds.Execute(
-            edge.Since is null
-                ? "DELETE FROM follow WHERE follower = $0 AND followee = $1"
-                : "REPLACE INTO follow (follower, followee) VALUES ($0, $1)",
-            feeds.Name(edge.Follower),
-            feeds.Name(edge.Followee)),
-        SocialFact.Reaction reaction => PutReaction(feeds, reaction),
-        SocialFact.Label label => PutLabel(feeds, label),
-        _ => 0,
-    };
+        switch (fact)
+        {
+            case SocialFact.Post post:
+                Put(feeds, post.Id, post.Record);
+                break;
+            case SocialFact.OldRevision old:
+                WithdrawnFiles.AddRevision(feeds, feeds.Name(old.PostId), old.Record.Files);
+                break;
+            case SocialFact.Edge edge:
+                feeds.Execute(
+                    edge.Since is null
+                        ? "DELETE FROM follow WHERE follower = $0 AND followee = $1"
+                        : "REPLACE INTO follow (follower, followee) VALUES ($0, $1)",
+                    feeds.Name(edge.Follower),
+                    feeds.Name(edge.Followee));
+                break;
+            case SocialFact.Reaction reaction:
+                ResponseTables.PutReaction(feeds, feeds.Name(reaction.PostId), feeds.Name(reaction.Person), reaction.Record?.Emoji);
+                break;
+            case SocialFact.Label label:
+                PutLabel(feeds, label);
+                break;
+        }
+    }
 
     /// <summary>A post, or null if the projection does not have it.</summary>
     public static PostRecord? Find(FeedConnection feeds, in Hash256 id) =>
         feeds.Query("SELECT record FROM post WHERE id = $0", row => PostRecord.FromBytes((byte[])row[0]), feeds.Find(id)).SingleOrDefault();
 
+    /// <summary>The post that an id stands for, which for a repost is its original. Null if the projection lacks the id.</summary>
+    public static Hash256? Resolve(FeedConnection feeds, in Hash256 id) => feeds.Query(
+        "SELECT hash FROM post CROSS JOIN name ON name.id = iif(is_repost, quote, post.id) WHERE post.id = $0",
+        row => (Hash256?)new Hash256((byte[])row[0]),
+        feeds.Find(id)).SingleOrDefault();
+
+    /// <summary>Finds the reposts with a document among some posts, and their originals. The rules take those for quotes.</summary>
+    public static Dictionary<Hash256, Hash256> FindEarlyReposts(FeedConnection feeds, IEnumerable<Hash256> ids) => feeds.Query(
+            """
+            SELECT hash, record FROM name CROSS JOIN post USING (id)
+            WHERE hash IN (SELECT unhex(value) FROM json_each($0)) AND is_repost
+            """,
+            row => KeyValuePair.Create(new Hash256((byte[])row["hash"]), PostRecord.FromBytes((byte[])row["record"])),
+            JsonSerializer.Serialize(ids.Select(id => $"{id}")))
+        .Where(repost => !repost.Value.IsRepost)
+        .ToDictionary(repost => repost.Key, repost => repost.Value.Quote!.Id);
+
     /// <summary>Some of the persons that a person follows, ascending by their identifiers.</summary>
+    /// <param name="withBlockers">Whether to include those who block the follower privately.</param>
     /// <param name="after">Exclusive, or null to begin with the first.</param>
-    public static List<Did> Followees(FeedConnection feeds, in Did follower, Did? after, int limit) => feeds.Query(
-        "SELECT hash FROM follow CROSS JOIN name ON id = followee WHERE follower = $0 AND hash > $1 ORDER BY hash LIMIT $2",
+    public static List<Did> Followees(FeedConnection feeds, in Did follower, Did? after, int limit, bool withBlockers) => feeds.Query(
+        $"""
+        SELECT hash FROM follow CROSS JOIN name ON id = followee
+        WHERE follower = $0 AND hash > $1 AND ($3 OR NOT {BlockTable.Blocks("followee", "$0")}) ORDER BY hash LIMIT $2
+        """,
         row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),
-        feeds.Find(follower.Identifier), after?.Identifier.ToArray() ?? [], limit);
+        feeds.Find(follower.Identifier), after?.Identifier.ToArray() ?? [], limit, withBlockers);
 
     /// <summary>A few of the persons whose present posts or profiles have a file, the longest known first.</summary>
     public static List<Did> ListAuthors(FeedConnection feeds, Cid file) => feeds.Query(
@@ -102,34 +137,23 @@ internal static class PostTables
         if (feeds.Query("SELECT 1 FROM post WHERE cursor = $0 AND record = $1", _ => 1, cursor, record).Count > 0) return 0;
         feeds.Takedowns.MarkChanged(id);
         feeds.Takedowns.MarkChanged(post.Author.Identifier);
-        TextTables.Replace(feeds, cursor, isWanted: !post.IsDeleted);
+        TextTables.Replace(feeds, cursor, isWanted: !post.IsDeleted && !post.IsRepost);
         feeds.Execute(
             """
             REPLACE INTO post (
-              cursor, id, author, thread, parent, parent_author, quote, quote_author, is_deleted, record)
-            VALUES ($0, $1, $2, $3, $4, $5, $6, $7, $8, $9)
+              cursor, id, author, thread, parent, parent_author, quote, quote_author, is_deleted, is_repost, record)
+            VALUES ($0, $1, $2, $3, $4, $5, $6, $7, $8, $9, $10)
             """,
             cursor, name, feeds.Name(post.Author), NameOf(post.Thread ?? id),
             NameOf(post.ReplyTo?.Id), NameOf(post.ReplyTo?.Author.Identifier), NameOf(post.Quote?.Id),
             NameOf(post.Quote?.Author.Identifier),
-            post.IsDeleted, record);
+            post.IsDeleted, post.IsRepost, record);
+        if (post.ReplyTo is not null || post.Quote is not null) ResponseTables.Refresh(feeds, cursor);
+        if (post.IsRepost) return 0;
         if (post.IsDeleted) WithdrawnFiles.AddRevision(feeds, name, post.Latest.Files);
         return UseLatest(feeds, name, post);
 
         long NameOf(Hash256? hash) => hash is { } present ? feeds.Name(present) : 0;
-    }
-
-    private static int PutReaction(FeedConnection feeds, SocialFact.Reaction reaction)
-    {
-        var post = feeds.Name(reaction.PostId);
-        feeds.Changes.MarkPost(post);
-        return feeds.Execute(
-            reaction.Record is null
-                ? "DELETE FROM reaction WHERE post = $0 AND person = $1"
-                : "REPLACE INTO reaction (post, person, emoji) VALUES ($0, $1, $2)",
-            post,
-            feeds.Name(reaction.Person),
-            reaction.Record?.Emoji ?? "");
     }
 
     private static int PutLabel(FeedConnection feeds, SocialFact.Label label)

@@ -30,7 +30,7 @@ internal static class TargetTables
             """,
             row => Cid.FromBytes((byte[])row[0]),
             name);
-        return [.. latest.Concat(profile).SelectMany(one => one.Files.Attachments.Prepend(one.Files.Document)), .. earlier];
+        return [.. latest.Concat(profile).SelectMany(one => one.Files.List()), .. earlier];
     }
 
     /// <summary>Some of the present posts and profiles that have a file, apart from a target's own.</summary>

@@ -46,7 +46,7 @@ internal static class TextTables
         """;
 
     /// <summary>
-    /// Empties the indexes, whose tokens were written by 0.1.
+    /// Empties the indexes, whose tokens an earlier release has written.
     /// The documents stay, since only this file may have them.
     /// </summary>
     internal const string ResetIndexes = $"""
@@ -56,6 +56,10 @@ internal static class TextTables
         CREATE TABLE IF NOT EXISTS unindexed (cursor INTEGER PRIMARY KEY);
         REPLACE INTO unindexed (cursor) SELECT cursor FROM document;
         """;
+
+    /// <summary>Looks again for the documents that 0.2.0 could not read, since those of format 2 are among them.</summary>
+    internal const string RetryInvalid =
+        "UPDATE missing SET due_at_ms = 0, attempts = 0, problem = NULL WHERE problem LIKE 'its document is invalid%';";
 
     /// <summary>Finds documents by their CIDs. <see cref="FillDigests"/> completes the rows written by 0.1.</summary>
     internal const string DigestSchema = """
@@ -72,6 +76,9 @@ internal static class TextTables
           (SELECT hash FROM name WHERE id = post.id) AS post_hash
         FROM missing LEFT JOIN post USING (cursor) LEFT JOIN profile USING (cursor) LEFT JOIN name ON name.id = profile.person
         """;
+
+    /// <summary>What the document under a key belongs to.</summary>
+    public static DocumentKind KindOf(long key) => key >= FirstProfileKey ? DocumentKind.Profile : DocumentKind.Post;
 
     /// <summary>The documents that the node has not looked for yet, newest first.</summary>
     public static List<MissingText> Fresh(FeedConnection feeds, int limit) =>
@@ -92,17 +99,18 @@ internal static class TextTables
     /// <summary>Stores and indexes a document, unless it was replaced or deleted since it was due.</summary>
     /// <param name="words">The text to index, with a space between its tokens.</param>
     /// <returns>Whether it is stored.</returns>
-    public static bool Store(FeedConnection feeds, MissingText text, byte[] document, string words)
+    public static bool Store(FeedConnection feeds, MissingText text, byte[] bytes, Document document, string words)
     {
         if (TryWithhold(feeds, text)) return false;
         if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", text.Key, text.Record) == 0) return false;
         feeds.Changes.MarkText(text.Key);
-        feeds.Execute("INSERT INTO document (cursor, bytes) VALUES ($0, $1)", text.Key, document);
+        feeds.Execute("INSERT INTO document (cursor, bytes) VALUES ($0, $1)", text.Key, bytes);
         feeds.Execute(
             "REPLACE INTO document_digest (cursor, digest) VALUES ($0, $1)",
             text.Key,
             text.Revision.Files.Document.Digest.ToArray());
-        feeds.Execute($"INSERT INTO {IndexOf(text.Key)} (rowid, words) VALUES ($0, $1)", text.Key, words);
+        Index(feeds, text.Key, document, words);
+        if (!text.IsProfile) ResponseTables.NoteDocument(feeds, text.Key, text.Record, document);
         return true;
     }
 
@@ -152,8 +160,8 @@ internal static class TextTables
         {
             feeds.Execute("DELETE FROM unindexed WHERE cursor = $0", key);
             if (bytes is null) continue;
-            var words = getWords(Document.FromBytes(bytes), key >= FirstProfileKey);
-            feeds.Execute($"INSERT INTO {IndexOf(key)} (rowid, words) VALUES ($0, $1)", key, words);
+            var document = Document.FromBytes(bytes, KindOf(key));
+            Index(feeds, key, document, getWords(document, key >= FirstProfileKey));
         }
     }
 
@@ -202,15 +210,18 @@ internal static class TextTables
         foreach (var key in keys) Replace(feeds, key, isWanted: true);
     }
 
-    /// <summary>Throws all documents away, and queues them to be fetched again.</summary>
+    /// <summary>Throws all documents away, and queues them to be fetched again. A repost that names no document needs none.</summary>
     public static int Requeue(FeedConnection feeds)
     {
         Clear(feeds);
-        return feeds.Execute("""
+        return feeds.Execute(
+            """
             WITH erased AS (SELECT person FROM deletion WHERE is_erased)
             INSERT INTO missing (cursor) SELECT cursor FROM post WHERE NOT is_deleted AND author NOT IN erased
+              AND NOT (is_repost AND instr(record, $0))
             UNION ALL SELECT cursor FROM profile WHERE person NOT IN erased
-            """);
+            """,
+            PostFiles.None.Document.ToBytes());
     }
 
     /// <summary>The number of documents that the node has not looked for yet.</summary>
@@ -230,6 +241,16 @@ internal static class TextTables
     public static bool IsPending(FeedConnection feeds, EventCursor post) =>
         feeds.Query("SELECT 1 FROM missing WHERE cursor = $0 AND problem IS NULL", _ => 1, FeedConnection.NumberOf(post)).Count > 0;
 
+    /// <summary>Whether any document of a post between two cursors is about to come.</summary>
+    public static bool IsAnyPending(FeedConnection feeds, EventCursor from, EventCursor before) => feeds.Query(
+        "SELECT 1 FROM missing WHERE cursor >= $0 AND cursor < $1 AND problem IS NULL LIMIT 1",
+        _ => 1,
+        FeedConnection.NumberOf(from), FeedConnection.NumberOf(before)).Count > 0;
+
+    /// <summary>Whether the node has looked for the document of every post before a cursor.</summary>
+    public static bool IsCurrentBefore(FeedConnection feeds, EventCursor end) => feeds.Query(
+        "SELECT 1 FROM missing WHERE due_at_ms = 0 AND cursor < $0 LIMIT 1", _ => 1, FeedConnection.NumberOf(end)).Count == 0;
+
     /// <summary>Whether the node lacks the document of the post with this cursor.</summary>
     public static bool IsMissing(FeedConnection feeds, EventCursor post) =>
         feeds.Query("SELECT 1 FROM missing WHERE cursor = $0", _ => 1, FeedConnection.NumberOf(post)).Count > 0;
@@ -241,6 +262,7 @@ internal static class TextTables
         feeds.Execute("DROP TABLE search");
         feeds.Execute("DROP TABLE name_search");
         feeds.Execute("DELETE FROM document_digest");
+        TagTable.Clear(feeds);
         feeds.Connection.Execute($"{Schema} DELETE FROM document; DELETE FROM missing; DELETE FROM unindexed;");
     }
 
@@ -253,9 +275,16 @@ internal static class TextTables
             feeds.Execute($"DELETE FROM {IndexOf(cursor)} WHERE rowid = $0", cursor);
             feeds.Execute("DELETE FROM document_digest WHERE cursor = $0", cursor);
             feeds.Execute("DELETE FROM unindexed WHERE cursor = $0", cursor);
+            TagTable.Remove(feeds, cursor);
         }
 
         feeds.Execute(isWanted ? "REPLACE INTO missing (cursor) VALUES ($0)" : "DELETE FROM missing WHERE cursor = $0", cursor);
+    }
+
+    private static void Index(FeedConnection feeds, long key, Document document, string words)
+    {
+        feeds.Execute($"INSERT INTO {IndexOf(key)} (rowid, words) VALUES ($0, $1)", key, words);
+        if (key < FirstProfileKey) TagTable.Add(feeds, key, document);
     }
 
     private static string IndexOf(long key) => key >= FirstProfileKey ? "name_search" : "search";

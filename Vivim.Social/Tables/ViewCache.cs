@@ -7,14 +7,18 @@ using Vivim.Social.Takedowns;
 
 namespace Vivim.Social.Tables;
 
-/// <summary>What a post's view depends on beside the tables, for a reader who has muted nobody.</summary>
+/// <summary>What a post's view depends on beside the tables. A reader's mutes and blocks are applied later.</summary>
 /// <param name="Labelers">As the statements take them, like <paramref name="Passed"/>.</param>
 internal sealed record ViewContext(TakedownList Takedowns, string Labelers, string Passed);
 
 /// <summary>A post's view without the reader's own reaction.</summary>
 /// <param name="Row">The post's number in the table of names.</param>
-/// <param name="HasReactions">Whether it has any, even if the view hides them.</param>
-internal sealed record StoredView(PostView View, long Row, bool HasReactions);
+/// <param name="OriginalCursor">For a repost, the number of its original's cursor. Otherwise 0.</param>
+internal sealed record StoredView(PostView View, long Row, long OriginalCursor)
+{
+    /// <summary>How many replies, quotes, reposts and reactions it has, even if the view hides them.</summary>
+    public int Responses { get; init; }
+}
 
 /// <summary>
 /// Keeps the views of posts and profiles that readers have built. The writer removes what a transaction changes before it
@@ -30,7 +34,8 @@ internal sealed class ViewCache
     private const int OverheadBytes = 1_024;
 
     private readonly Lock gate = new();
-    private readonly BoundedCache<long, CachedPost> posts = new(PostBytes, weigh: post => Weigh(post.Stored.View.Document));
+    private readonly BoundedCache<long, CachedPost> posts =
+        new(PostBytes, weigh: post => Weigh(post.Stored.View.Document) + post.Stored.View.DocumentBytes.Length);
     private readonly BoundedCache<Did, ProfileView> profiles = new(ProfileBytes, weigh: profile => Weigh(profile.Document));
 
     /// <summary>The labelers that any view has heeded. Anybody may label, and the others must not empty the cache.</summary>
@@ -110,7 +115,7 @@ internal sealed class ViewCache
     }
 
     private static int Weigh(Document? document) =>
-        OverheadBytes + (sizeof(char) * (document is null ? 0 : document.Text.Length + document.Captions.Sum(one => one.Alt.Length)));
+        OverheadBytes + (sizeof(char) * (document?.ListTextsWithAlts().Sum(text => text.Length) ?? 0));
 
     private bool IsCurrent(long readVersion) => readVersion == version && long.IsEvenInteger(version);
 

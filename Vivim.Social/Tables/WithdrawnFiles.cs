@@ -34,7 +34,7 @@ internal static class WithdrawnFiles
     /// <summary>Adds the files of a post's revision, apart from those that its latest one has.</summary>
     public static int AddRevision(FeedConnection feeds, long post, PostFiles files)
     {
-        foreach (var file in files.Attachments.Prepend(files.Document))
+        foreach (var file in files.List())
         {
             feeds.Execute(
                 "INSERT OR IGNORE INTO post_file (post, cid, user) SELECT id, $1, 0 FROM post WHERE id = $0", post, file.ToBytes());
@@ -46,7 +46,7 @@ internal static class WithdrawnFiles
     /// <summary>Adds the files of a profile that a later one has replaced.</summary>
     public static void AddProfile(FeedConnection feeds, long person, PostFiles files)
     {
-        foreach (var file in files.Attachments.Prepend(files.Document))
+        foreach (var file in files.List())
         {
             feeds.Execute("REPLACE INTO former_profile_file (person, cid) VALUES ($0, $1)", person, file.ToBytes());
         }
@@ -57,7 +57,7 @@ internal static class WithdrawnFiles
     /// <summary>Forgets the withdrawal of a present profile's files. They may be used again, or the chain may have gone back.</summary>
     public static void RemoveProfile(FeedConnection feeds, long person, PostFiles files)
     {
-        foreach (var file in files.Attachments.Prepend(files.Document))
+        foreach (var file in files.List())
         {
             feeds.Execute("DELETE FROM former_profile_file WHERE person = $0 AND cid = $1", person, file.ToBytes());
         }

@@ -40,7 +40,8 @@ internal sealed class InnerGateway(WebApplication app, string data) : IAsyncDisp
     private static async Task<InnerGateway> StartWithAsync(
         string data, List<Wing> wings, (string Key, string Value)[] changed)
     {
-        (string Key, string)[] usual = [("data", data), ("log-level", "ERROR"), ("http.port", "0"), ("grpc.port", "0")];
+        (string Key, string)[] usual =
+            [("data", data), ("log-level", "ERROR"), ("http.port", "0"), ("grpc.port", "0"), ("feeds.link-cards", "false")];
         var given = changed.UnionBy(usual, setting => setting.Key);
         var app = GatewayHost.Build(TestSettings.Of(wings.ConvertAll(wing => wing.Part), given), wings);
         await app.StartAsync();

@@ -33,6 +33,9 @@ internal sealed record NodeStart(NodeFiles Files)
         // A node refuses unknown variables, such as those that steer the tests themselves.
         foreach (var name in info.Environment.Keys.Where(name => name.StartsWith("VIVIM_", StringComparison.Ordinal)).ToList())
             info.Environment.Remove(name);
+
+        // No test may fetch the links in its posts.
+        if (!Arguments.Any()) info.Environment["VIVIM_FEEDS_LINK_CARDS"] = "false";
         foreach (var (name, value) in Environment) info.Environment[name] = value;
         return info;
     }

@@ -38,6 +38,8 @@ public sealed class GoldenChainTests
         ["golden-chain-4/deletion"] = ThreadStory.MakeDeletion,
         ["golden-chain-5/friends"] = FriendStory.Make,
         ["golden-chain-5/slots"] = SlotStory.Make,
+        ["golden-chain-5/reposts"] = RepostStory.MakeReposts,
+        ["golden-chain-5/blocks"] = RepostStory.MakeBlocks,
     };
 
     public static TheoryData<string> Certified => [.. Stories.Keys];

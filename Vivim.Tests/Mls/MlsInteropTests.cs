@@ -11,7 +11,7 @@ namespace Vivim.Tests.Mls;
 /// It also misses its own removal if the same commit refills its leaf, so that happens only to our members.
 /// The web app's clients have patches for these faults, so their groups may take any shape.
 /// </remarks>
-[SystemTest(SystemPart.Clients)]
+[SoakTest(SoakPart.Scenarios)]
 public sealed class MlsInteropTests : IDisposable
 {
     private readonly PeerProcess tsMls;

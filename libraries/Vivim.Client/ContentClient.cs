@@ -170,13 +170,28 @@ public sealed class ContentClient
     /// <summary>
     /// Downloads and verifies the document of a revision. Null if the cluster lacks it, or the author named something else.
     /// </summary>
-    public async Task<Document?> ReadDocumentAsync(Revision revision, Did author, CancellationToken cancellationToken = default)
+    public async Task<Document?> ReadDocumentAsync(Revision revision, Did author, CancellationToken cancellationToken = default) =>
+        await ReadDocumentBytesAsync(revision, author, cancellationToken).ConfigureAwait(false) is { } bytes
+            ? Document.FromBytes(bytes)
+            : null;
+
+    /// <summary>As <see cref="ReadDocumentAsync"/>, for the revision of a profile.</summary>
+    public async Task<Document?> ReadProfileAsync(Revision revision, Did person, CancellationToken cancellationToken = default) =>
+        await ReadDocumentBytesAsync(revision, person, cancellationToken).ConfigureAwait(false) is { } bytes
+            ? Document.FromBytes(bytes, DocumentKind.Profile)
+            : null;
+
+    /// <summary>As <see cref="ReadDocumentAsync"/>, in the format in which the author has signed it.</summary>
+    internal async Task<byte[]?> ReadDocumentBytesAsync(Revision revision, Did author, CancellationToken cancellationToken)
     {
+        if (revision.Files.IsNone) return null;
         try
         {
-            using var bytes = new MemoryStream();
-            await GetAsync(revision.Files.Document, bytes, cancellationToken: cancellationToken).ConfigureAwait(false);
-            return revision.Open(bytes.ToArray(), author);
+            using var file = new MemoryStream();
+            await GetAsync(revision.Files.Document, file, cancellationToken: cancellationToken).ConfigureAwait(false);
+            var bytes = file.ToArray();
+            revision.Open(bytes, author);
+            return bytes;
         }
         catch (Exception e) when (e is MalformedException || (e as VivimException)?.Reason == ErrorReason.ContentUnknown.Name)
         {

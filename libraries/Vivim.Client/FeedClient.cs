@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 
@@ -19,7 +20,7 @@ public sealed class FeedClient
         (this.calls, this.social, this.time) = (calls, social, time);
 
     /// <summary>One page of a feed.</summary>
-    /// <param name="subject">A did:vivim for a profile, a post's id for a thread, or the words of a search.</param>
+    /// <param name="subject">A did:vivim for a profile, a post's id for a thread, a hashtag, or the words of a search.</param>
     /// <param name="pageSize">At most 50, or 0 for that many.</param>
     public Task<V1.ListPostsResponse> ListAsync(
         V1.FeedKind feed, string subject = "", string pageToken = "", uint pageSize = 0, CancellationToken cancellationToken = default) =>
@@ -60,6 +61,11 @@ public sealed class FeedClient
             }
         }
     }
+
+    /// <summary>Has the node fetch the card of a link, for <see cref="Draft.Card"/>.</summary>
+    /// <exception cref="VivimException">LINK_UNREADABLE.</exception>
+    public async Task<LinkCard> MakeLinkCardAsync(string url, CancellationToken cancellationToken = default) => LinkCard.FromMessage(
+        await calls.CallAsync(o => social.MakeLinkCardAsync(new() { Url = url }, o), cancellationToken).ConfigureAwait(false));
 
     /// <summary>Says why the person does or does not see a post at this node.</summary>
     public Task<V1.ExplainPostResponse> ExplainAsync(Hash256 post, CancellationToken cancellationToken = default) =>

@@ -235,6 +235,11 @@ public sealed partial class Person
         "ALREADY_HIDDEN" => "you have hidden that reply already",
         "NOT_HIDDEN" => "that reply is not hidden",
         "PERSON_DELETED" => "that person has deleted their account",
+        "ALREADY_REPOSTED" => "you have reposted that post already",
+        "POST_IS_REPOST" => "that is a repost, which you can only delete",
+        "BLOCKED" => "you are blocked by that person, or by the author of that post or thread",
+        "ALREADY_BLOCKED" => "you block that person publicly already",
+        "NOT_BLOCKED" => "you have no public block of that person",
         _ => WhyGovernanceFailed(receipt),
     };
 

@@ -11,8 +11,8 @@ internal static class RepeatRules
     /// <summary>The other reads, and the writes that have the same effect and answer a second time.</summary>
     internal static readonly HashSet<string> Idempotent = new(StringComparer.Ordinal)
     {
-        "ActorHierarchy", "AuditAgents", "CheckMoveIn", "CompleteDid", "CompleteId", "ExchangeState", "Leader", "Ping",
-        "ProveLeaf", "Recall", "RegionStats", "ResolveConflicts", "ResolveDid", "ResolveDomain", "Simulate", "Status",
+        "ActorHierarchy", "AuditAgents", "CheckMoveIn", "CompleteDid", "CompleteId", "ExchangeState", "Leader", "MakeLinkCard",
+        "Ping", "ProveLeaf", "Recall", "RegionStats", "ResolveConflicts", "ResolveDid", "ResolveDomain", "Simulate", "Status",
 
         "AddPin", "AddResident", "AddTakedown", "Admit", "AnswerContact", "AppendAndRead", "AppendEntries", "AppendEntry",
         "ApplyChanges", "CompleteUpload", "DefineAgent",

@@ -41,9 +41,9 @@ public sealed partial class VivimClient
         var entries = facts.File.Entries.ToList();
         for (var number = 0u; number <= post.Edits; number++)
         {
-            var reading = content.ReadDocumentAsync(facts.RevisionOf(id, number), post.Author, cancellationToken);
+            var reading = content.ReadDocumentBytesAsync(facts.RevisionOf(id, number), post.Author, cancellationToken);
             if (await reading.ConfigureAwait(false) is { } document)
-                entries.Add(new ProofEntry.Said(id, number, document.ToBytes()));
+                entries.Add(new ProofEntry.Said(id, number, document));
         }
 
         return (facts.File with { Entries = entries }).Verify(genesis, facts.Checkpoint);

@@ -1,3 +1,4 @@
+using Vivim.Actors.Peers;
 using Vivim.Agents.Ai.Budgets;
 using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Ai.Providers;
@@ -77,7 +78,7 @@ internal static class KeyForm
             || address is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
             throw ErrorReason.InvalidArgument.Because("give the server's base address, such as https://host/v1, without user or query");
         var isPrivate = address.IsLoopback
-            || (System.Net.IPAddress.TryParse(address.DnsSafeHost, out var ip) && !ProviderNetwork.IsPublic(ip));
+            || (System.Net.IPAddress.TryParse(address.DnsSafeHost, out var ip) && !PublicNetwork.Contains(ip));
         return key.AllowsPrivateAddress || (address.Scheme == "https" && !isPrivate)
             ? address.AbsoluteUri.TrimEnd('/')
             : throw ErrorReason.ProviderAddressForbidden.Because(

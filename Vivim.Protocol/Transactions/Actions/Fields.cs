@@ -36,6 +36,11 @@ internal static class Fields
     public static Did Person(string text, string what) =>
         Did.TryParse(text, out var did) && did.Method == DidMethod.Vivim ? did : throw new MalformedException($"{what} is not a did:vivim");
 
+    public static Did[] Mentions(IReadOnlyList<string> texts) =>
+        texts.Count <= PostAction.MaxMentions && texts.Distinct().Count() == texts.Count
+            ? [.. texts.Select(mention => Person(mention, "a mention"))]
+            : throw new MalformedException($"a post has at most {PostAction.MaxMentions} mentions, and none twice");
+
     public static PublicKey Key(string text, string what) =>
         Did.TryParseKey(text, out var key) ? key : throw new MalformedException($"{what} is not a did:key");
 

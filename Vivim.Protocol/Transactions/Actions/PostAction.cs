@@ -20,9 +20,7 @@ public sealed record PostAction(PostFiles Files, IReadOnlyList<Did> Mentions, Ha
     internal static Refusal? Decode(V1.Post message, out TransactionAction? action) => Fields.Read(
         () => new PostAction(
             PostFiles.FromMessage(message.Files),
-            message.Mentions.Count <= MaxMentions && message.Mentions.Distinct().Count() == message.Mentions.Count
-                ? [.. message.Mentions.Select(mention => Fields.Person(mention, "a mention"))]
-                : throw new MalformedException($"a post has at most {MaxMentions} mentions, and none twice"),
+            Fields.Mentions(message.Mentions),
             message.ReplyTo.IsEmpty ? null : Fields.Hash(message.ReplyTo, "a post's id"),
             message.Quote.IsEmpty ? null : Fields.Hash(message.Quote, "a post's id"))
         {

@@ -93,28 +93,37 @@ public sealed class Publisher
         void AddPin(Sql sql, ClaimTable claims) => isNew = claims.Add(sql, pin, stores.QuotaOf(caller));
     }
 
-    private static Cid RequireNamed(Transaction transaction, byte[] document)
+    /// <summary>The files that a post, an edit or a profile names. Null for any other transaction.</summary>
+    internal static PostFiles? FindFiles(Transaction transaction) => transaction.Action switch
     {
-        var files = transaction.Action switch
-        {
-            PostAction post => post.Files,
-            EditPostAction edit => edit.Files,
-            SetProfileAction profile => profile.Files,
-            _ => throw ErrorReason.InvalidArgument.Because("only a post, an edit or a profile has a document: use Submit"),
-        };
-        if (document.Length > Document.MaxSize)
-        {
-            throw ErrorReason.InvalidArgument.Because($"a document has at most {Document.MaxSize} bytes, not {document.Length}");
-        }
+        PostAction post => post.Files,
+        EditPostAction edit => edit.Files,
+        SetProfileAction profile => profile.Files,
+        _ => null,
+    };
 
+    /// <summary>Says why readers would ignore a transaction's document. Null if they would read it.</summary>
+    internal static CallRefusedException? FindFault(Transaction transaction, byte[] document)
+    {
+        if (document.Length > Document.MaxSize) return RefuseSize(document.Length);
         try
         {
-            new Revision(files, transaction.Nonce, Height: 0).Open(document, transaction.Sender);
-            return files.Document;
+            new Revision(FindFiles(transaction)!, transaction.Nonce, Height: 0).Open(document, transaction.Sender);
+            return null;
         }
         catch (MalformedException e)
         {
-            throw ErrorReason.InvalidArgument.Because($"the document does not fit the transaction: {e.Message}");
+            return ErrorReason.InvalidArgument.Because($"the document does not fit the transaction: {e.Message}");
         }
+    }
+
+    internal static CallRefusedException RefuseSize(long bytes) =>
+        ErrorReason.InvalidArgument.Because($"a document has at most {Document.MaxSize} bytes, not {bytes}");
+
+    private static Cid RequireNamed(Transaction transaction, byte[] document)
+    {
+        var files = FindFiles(transaction)
+            ?? throw ErrorReason.InvalidArgument.Because("only a post, an edit or a profile has a document: use Submit");
+        return FindFault(transaction, document) is { } fault ? throw fault : files.Document;
     }
 }

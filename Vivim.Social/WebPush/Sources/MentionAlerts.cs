@@ -1,6 +1,8 @@
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol;
+using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
@@ -22,7 +24,7 @@ internal sealed class MentionAlerts(IChain chain, ISocialReader social, Subscrip
         [LedgerEventType.DeviceRemoved, LedgerEventType.KeysRotated, LedgerEventType.AccountDeleted];
 
     private static readonly EventFilter Filter =
-        new([], [LedgerEventType.Mentioned, LedgerEventType.Replied, LedgerEventType.Quoted, .. Removals]);
+        new([], [LedgerEventType.Mentioned, LedgerEventType.Replied, LedgerEventType.Quoted, LedgerEventType.Reposted, .. Removals]);
 
     private static readonly Dictionary<NotificationKind, AlertKind> Kinds = new()
     {
@@ -55,6 +57,10 @@ internal sealed class MentionAlerts(IChain chain, ISocialReader social, Subscrip
         return new SourceProgress($"{page.Next}", HasAlerted: subscribed.Count > 0);
     }
 
+    /// <summary>The post that has caused an event. A mention may come from an edit, which has an id of its own.</summary>
+    private static Hash256 FindPost(LedgerEvent cause) =>
+        cause is { Type: LedgerEventType.Mentioned, Detail.Target: var post } ? post : cause.TransactionId;
+
     /// <returns>Null if this node's chain lacks the cursor, as after a state sync or a restore.</returns>
     private async Task<EventPage?> ReadPage(EventCursor from, CancellationToken cancellation)
     {
@@ -71,7 +77,7 @@ internal sealed class MentionAlerts(IChain chain, ISocialReader social, Subscrip
     /// <summary>The person's own list decides, since it leaves out what is muted, labelled, deleted or taken down.</summary>
     private async Task<Alert?> FindLatest(string person, IEnumerable<EventItem> causes, CancellationToken cancellation)
     {
-        var times = causes.ToLookup(item => $"{item.Event!.TransactionId}", item => item.TimeMs);
+        var times = causes.ToLookup(item => $"{FindPost(item.Event!)}", item => item.TimeMs);
         var listed = await social.ListNotifications(
             new Reader(Did.Parse(person), WebPushPart.Origin), new PageRequest(null, FeedQueries.MaxPageSize), cancellation);
         var latest = listed.Notifications.FirstOrDefault(
@@ -80,7 +86,7 @@ internal sealed class MentionAlerts(IChain chain, ISocialReader social, Subscrip
         return new Alert(Kinds[latest.Kind], times[latest.Post].First())
         {
             Sender = latest.Actor,
-            Name = latest.ActorName,
+            Name = ProfileView.Label(latest.ActorName, latest.ActorIsAgent),
             Post = latest.Post,
         };
     }

@@ -10,7 +10,7 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Agents.Loop;
 
 /// <summary>A node in its own process is killed, and later loses its disk.</summary>
-[SystemTest(SystemPart.Ai)]
+[SoakTest(SoakPart.Scenarios)]
 public sealed class AgentRestartTests : IAsyncLifetime
 {
     private readonly NodeFiles files = new();

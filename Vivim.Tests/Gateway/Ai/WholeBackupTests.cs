@@ -45,7 +45,6 @@ public sealed class WholeBackupTests : IAsyncLifetime
     }
 
     [Fact]
-    [SystemTest(SystemPart.Ai)]
     public async Task Posts_files_keys_spending_and_notes_return_and_keys_wait_for_the_operator()
     {
         var attachment = new SampleFile(1_300_000).Bytes;

@@ -83,7 +83,7 @@ internal sealed class ExpectedRights
         Allow([.. Person, Operator], """
             Content: Publish CreateUploadSession GetUploadSession UploadChunk UploadChunks CompleteUpload AbortUpload
             Content: CreateDownloadSession DownloadChunk DownloadChunks ProveLeaf VerifyDownload AddPin
-            Social: FeedEvents ListNotifications
+            Social: FeedEvents ListNotifications MakeLinkCard
             WebPush: GetPushKey
             """);
         Allow([.. Private, "device with Moderate", Operator], """

@@ -1,4 +1,5 @@
 using Vivim.Faults.Network;
+using Vivim.Protocol.Feeds;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Clustering;
@@ -9,7 +10,7 @@ namespace Vivim.Tests.Gateway.Clustering;
 public sealed class PreferenceCopyTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     [Fact]
-    public async Task A_mute_at_one_node_holds_for_the_next_page_at_another()
+    public async Task A_mute_at_one_node_holds_for_the_next_page_at_another_and_a_block_follows()
     {
         Need.Postgres();
         using NodeFiles firstFiles = new(), secondFiles = new();
@@ -27,6 +28,14 @@ public sealed class PreferenceCopyTests(PreparedNetwork prepared) : IClassFixtur
         {
             await first.Client.Feeds(key).PreferAsync(PreferenceKind.Mute, $"{author.Did}", value);
             Assert.Equal(value == "" ? 1 : 0, await CountPosts());
+        }
+
+        await author.FollowAsync(first.Client.As(key).Did);
+        foreach (var value in (string[])[BlockValues.Confirmed, BlockValues.Quiet])
+        {
+            await first.Client.Feeds(key).PreferAsync(PreferenceKind.Block, $"{author.Did}", value);
+            await Eventually.Async(async () =>
+                (await second.Client.ListFollowersAsync(first.Client.As(key).Did)).Followers.Count == (value == BlockValues.Quiet ? 1 : 0));
         }
 
         await second.StopAsync();

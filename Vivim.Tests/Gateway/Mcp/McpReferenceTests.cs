@@ -13,7 +13,7 @@ public sealed class McpReferenceTests
     public void The_page_has_every_tool_resource_and_prompt()
     {
         // A tool uses the node's services only when it is called.
-        var registry = new SocialToolRegistry(null!, null!, null!, null!, null!, null!);
+        var registry = new SocialToolRegistry(null!, null!, null!, null!, null!, null!, null!);
         var isReading = McpTools.List(registry.All.Select(GrantDelegate.Declare)).Tools
             .ToLookup(tool => tool.Annotations?.ReadOnlyHint == true);
         IEnumerable<string[]> resources =

@@ -26,7 +26,6 @@ public sealed class McpRestartTests : IAsyncLifetime
     }
 
     [Fact]
-    [SystemTest(SystemPart.Mcp)]
     public async Task The_official_clients_go_on_after_a_kill_and_grpc_shows_their_posts()
     {
         Need.Present(OfficialTools.Missing);

@@ -111,7 +111,7 @@ internal static class ThreadStory
     private static TransactionBody Befriending(Did person, FriendshipStep step) =>
         new() { ChangeFriendship = new() { Person = $"{person}", Step = step } };
 
-    private static ByteString Publish(Identity author, string signer, Post post)
+    public static ByteString Publish(Identity author, string signer, Post post)
     {
         var envelope = author.Sign(signer, Posting(post));
         Assert.Equal("OK", author.Send(envelope));

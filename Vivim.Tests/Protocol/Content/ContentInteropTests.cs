@@ -7,7 +7,7 @@ using Vivim.Protocol.Content;
 namespace Vivim.Tests.Protocol.Content;
 
 /// <summary>Compares CIDs with ipfs-unixfs-importer, and types with the program <c>file</c>.</summary>
-[SystemTest(SystemPart.Clients)]
+[SoakTest(SoakPart.Scenarios)]
 public sealed class ContentInteropTests
 {
     private const long Leaf = UnixFs.LeafBytes;

@@ -20,11 +20,12 @@ internal sealed class FeedChain : IFactSource, IPostContent
 {
     private const int Piece = 3;
 
-    private readonly TestChain chain = new(rulesVersion: 4);
+    private readonly TestChain chain;
     private readonly List<LedgerEvent> events = [];
 
-    public FeedChain(int persons)
+    public FeedChain(int persons, uint rulesVersion = 4)
     {
+        chain = new TestChain(rulesVersion: rulesVersion);
         Persons = [.. Enumerable.Range(0, persons).Select(i => new Person($"person {i}"))];
         chain.Commit([.. Persons.Select(person => person.Register())]);
     }
@@ -58,7 +59,14 @@ internal sealed class FeedChain : IFactSource, IPostContent
     public V1.PostCids Files(Person author, string text, params Cid[] attachments)
     {
         var draft = new Draft(text) { Attachments = [.. attachments.Select(cid => new Attachment(cid, new Caption("image/png", "")))] };
-        var bytes = draft.ToDocument(author.Did, NonceOf(author)).ToBytes();
+        return Store(draft.ToDocument(author.Did, NonceOf(author)).ToBytes(), attachments);
+    }
+
+    /// <summary>Stores a document of format 1, as 0.2.0 has written it.</summary>
+    public V1.PostCids EarlyFiles(Person author, string text) => Store(EarlyDocument.Write(author.Did, NonceOf(author), text));
+
+    public V1.PostCids Store(byte[] bytes, params Cid[] attachments)
+    {
         Documents[Cid.Of(CidCodec.Raw, bytes)] = bytes;
         return new PostFiles(Cid.Of(CidCodec.Raw, bytes), attachments).ToMessage();
     }
@@ -103,7 +111,7 @@ internal sealed class FeedChain : IFactSource, IPostContent
         var due = events.Where(happened => happened.Cursor >= from).Take(Piece + 1).ToList();
         var keys = due.Take(Piece).SelectMany(SocialKey.ChangedBy);
         List<SocialFact> facts =
-            [.. ChainFacts.EdgesOf(due.Take(Piece)), .. keys.Select(key => SocialFact.Of(key, chain.Ledger.State.Get(key)))];
+            [.. ChainFacts.ListToldFacts(due.Take(Piece)), .. keys.Select(key => SocialFact.Of(key, chain.Ledger.State.Get(key)))];
         return Task.FromResult<FactBatch?>(new FactBatch(facts, due.Count > Piece ? due[^1].Cursor : new EventCursor(Height + 1, 0)));
     }
 

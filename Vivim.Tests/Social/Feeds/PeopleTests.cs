@@ -1,3 +1,4 @@
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -83,7 +84,7 @@ public sealed class PeopleTests : IDisposable
         await node.Posts.Advance(default);
 
         var document = chain.Documents[late.Revision.Files.Document];
-        await node.Store.Write(feeds => TextTables.Store(feeds, late, document, "second"), default);
+        await node.Store.Write(feeds => TextTables.Store(feeds, late, document, Document.FromBytes(document), "second"), default);
         await node.CatchUp();
 
         Assert.Empty(await Search("first"));
@@ -150,7 +151,7 @@ public sealed class PeopleTests : IDisposable
         using (var file = SqliteDatabase.OpenWriter(FeedsFile))
         {
             using var command = file.CreateCommand();
-            command.CommandText = """
+            command.CommandText = EarlyFeeds.WithoutCounters + """
                 DELETE FROM document WHERE cursor IN (SELECT cursor FROM profile);
                 DROP TABLE profile; DROP TABLE friendship; DROP TABLE name_search; DROP TABLE backfill;
                 PRAGMA user_version = 0;
@@ -184,7 +185,7 @@ public sealed class PeopleTests : IDisposable
     }
 
     private void SetProfile(Person person, string text) =>
-        chain.Send(person, new() { SetProfile = new() { Files = chain.Files(person, text) } });
+        chain.Send(person, new() { SetProfile = new() { Files = chain.EarlyFiles(person, text) } });
 
     private Task Step(Person person, Person other, FriendshipStep step)
     {

@@ -90,7 +90,8 @@ public sealed class ProjectionTests : IDisposable
         await node.CatchUp();
         await node.Store.Write(
             feeds => feeds.Connection.Execute(
-                "UPDATE search SET words = 'việt'; DROP TABLE unindexed; DROP TABLE document_digest; PRAGMA user_version = 3;"),
+                EarlyFeeds.WithoutCounters
+                + "UPDATE search SET words = 'việt'; DROP TABLE unindexed; DROP TABLE document_digest; PRAGMA user_version = 3;"),
             default);
         var files = chain.Documents.Keys.ToList();
         node.Dispose();
@@ -185,7 +186,8 @@ public sealed class ProjectionTests : IDisposable
         chain.Send(Ann, new() { EditPost = new() { Post = post, Files = chain.Files(Ann, "second") } });
         await node.CatchUp();
         await node.Store.Write(
-            feeds => feeds.Connection.Execute("UPDATE post_file SET user = (SELECT author FROM post); PRAGMA user_version = 7;"),
+            feeds => feeds.Connection.Execute(
+                EarlyFeeds.WithoutCounters + "UPDATE post_file SET user = (SELECT author FROM post); PRAGMA user_version = 7;"),
             default);
         chain.Released.Clear();
 
@@ -240,7 +242,8 @@ public sealed class ProjectionTests : IDisposable
         chain.Send(Ann, new() { DeletePost = new() { Post = FeedChain.BytesOf(post) } });
         await node.CatchUp();
 
-        await node.Store.Write(feeds => TextTables.Store(feeds, due, chain.Documents.Values.Single(), "late"), default);
+        var bytes = chain.Documents.Values.Single();
+        await node.Store.Write(feeds => TextTables.Store(feeds, due, bytes, Document.FromBytes(bytes), "late"), default);
 
         Assert.Null((await node.Read(Bob, new Feed(FeedKind.Thread, post))).Single().Document);
     }
@@ -272,7 +275,8 @@ public sealed class ProjectionTests : IDisposable
 
         chain.Post(Ann, "two");
         await node.Posts.Advance(default);
-        await node.Store.Write(feeds => TextTables.Store(feeds, first, chain.Documents[first.Revision.Files.Document], "one"), default);
+        var bytes = chain.Documents[first.Revision.Files.Document];
+        await node.Store.Write(feeds => TextTables.Store(feeds, first, bytes, Document.FromBytes(bytes), "one"), default);
 
         var page = await streamed;
         Assert.Equal(["one"], page.Items.Select(post => post.Document?.Text));

@@ -137,7 +137,8 @@ public sealed class ViewCacheTests : IDisposable
     {
         var uncached = await node.Store.ReadForWorker(
             feeds => ReadNewest(feeds, viewer, FeedQueries.MaxPageSize)
-                .ConvertAll(post => post.ToMessage(viewer, PeopleTables.ReadProfiles(feeds, [post.Record.Author])[0].Name)),
+                .ConvertAll(post =>
+                    post.ToMessage(viewer, PeopleTables.ReadProfiles(feeds, [post.Record.Author]).ToDictionary(one => one.Person))),
             default);
         var cached = await people.ListPosts(viewer, new Feed(FeedKind.Public), null, FeedQueries.MaxPageSize, default);
         Assert.Equal(uncached, cached.Posts);

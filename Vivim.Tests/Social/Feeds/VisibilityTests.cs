@@ -41,7 +41,7 @@ public sealed class VisibilityTests : IDisposable
 
         var forBob = await Find(Bob, post);
         var notifications = await Notifications(FeedNode.ViewerOf(Ann));
-        Assert.Equal((2u, 1u, $"{repost}"), (forBob.Quotes, forBob.Reposts, forBob.OwnRepost));
+        Assert.Equal((1u, 1u, $"{repost}"), (forBob.Quotes, forBob.Reposts, forBob.OwnRepost));
         Assert.Empty((await Find(Cy, post)).OwnRepost);
         Assert.True((await Find(Cy, repost)).IsRepost);
         Assert.False((await Find(Cy, quote)).IsRepost);
@@ -68,10 +68,10 @@ public sealed class VisibilityTests : IDisposable
     [Theory]
     [InlineData("cat", "My CAT sleeps", true)]
     [InlineData("cat", "A category", false)]
-    [InlineData("#Election", "The election is near", true)]
+    [InlineData("#Election", "The election is near", false)]
     [InlineData("world cup", "The World-Cup final", true)]
     [InlineData("world cup", "A cup for the world", false)]
-    [InlineData("viet", "Tiếng Việt", true)]
+    [InlineData("viet", "Tiếng Việt", false)]
     [InlineData("猫", "黒猫です", true)]
     [InlineData("黒猫", "あの黒猫です", true)]
     [InlineData("黒猫", "猫は黒い", false)]
@@ -155,7 +155,7 @@ public sealed class VisibilityTests : IDisposable
         var files = chain.Files(Bob, "Goodbye", picture);
         var reply = chain.Send(Bob, new() { Post = new() { Files = files, ReplyTo = BytesOf(post) } }).TransactionId;
         chain.Send(Bob, new() { React = new() { Post = BytesOf(post), Emoji = "👍" } });
-        chain.Send(Bob, new() { SetProfile = new() { Files = chain.Files(Bob, "Bob") } });
+        chain.Send(Bob, new() { SetProfile = new() { Files = chain.EarlyFiles(Bob, "Bob") } });
         var people = new PeopleQueries(node.Store, node.Queries);
         Assert.Equal(1u, (await Find(Cy, post)).Replies);
         Assert.Equal("Bob", (await people.GetProfiles("", [Bob.Did], default))[0].Name);
@@ -195,7 +195,8 @@ public sealed class VisibilityTests : IDisposable
     {
         await node.CatchUp();
         var viewer = FeedNode.ViewerOf(reader);
-        return (await node.Queries.FindPosts(viewer, [id], default)).Single().ToMessage(viewer, "");
+        var found = await node.Queries.FindPosts(viewer, [id], default);
+        return (await new PeopleQueries(node.Store, node.Queries).NameAuthors(viewer, found, default)).Single();
     }
 
     private async Task<List<Hash256>> List(Viewer viewer, Feed feed)

@@ -15,7 +15,7 @@ namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Three processes on PostgreSQL.</summary>
 [Collection(ClusterCollection.Name)]
-[SystemTest(SystemPart.Cluster)]
+[SoakTest(SoakPart.Scenarios)]
 public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     private const int MessagesEach = 20;

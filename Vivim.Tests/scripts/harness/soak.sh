@@ -31,7 +31,7 @@ soak_nodes() {
 
 soak_scenarios() {
   local part
-  for part in node ai cluster discovery; do install_for $part; done
+  for part in node ai mcp clients cluster discovery; do install_for $part; done
   run_soak_tests Scenarios
 }
 

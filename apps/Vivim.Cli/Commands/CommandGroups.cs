@@ -68,6 +68,7 @@ internal static class CommandGroups
             PeopleCommand.Build(runner),
             GraphCommands.Follow(runner),
             GraphCommands.Unfollow(runner),
+            PreferenceCommands.FollowTag(runner),
             GraphCommands.Followers(runner),
             GraphCommands.Following(runner),
             FriendCommands.Build(runner),
@@ -78,7 +79,7 @@ internal static class CommandGroups
         [
             PreferenceCommands.Mute(runner),
             PreferenceCommands.MuteWord(runner),
-            PreferenceCommands.Block(runner, ChainCommands.ShowBlock(runner)),
+            BlockCommand.Build(runner, ChainCommands.ShowBlock(runner)),
             PreferenceCommands.Build(runner),
             ModerationCommands.Report(runner),
             ModerationCommands.Label(runner),

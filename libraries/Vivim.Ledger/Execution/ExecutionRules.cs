@@ -99,7 +99,10 @@ public sealed record ExecutionRules
     private static readonly ExecutionRules Version5 = Version4 with
     {
         Version = 5,
-        Actions = [.. Version4.Actions, new BefriendRule()],
+        Actions = [.. Version4.Actions, new BefriendRule(), new RepostRule(), new BlockPersonRule(), new UnblockPersonRule()],
+        LastReceiptCode = ReceiptCode.NotBlocked,
+        HasReposts = true,
+        EditsMentions = true,
         HasPrivateRequests = true,
         HasPrivateDeviceNames = true,
         HasDeviceEnds = true,
@@ -140,6 +143,12 @@ public sealed record ExecutionRules
 
     /// <summary>Whether friend requests and declines are refused, since they travel outside the chain.</summary>
     internal bool HasPrivateRequests { get; private init; }
+
+    /// <summary>Whether a post without a document is a repost, and stands for its original.</summary>
+    internal bool HasReposts { get; private init; }
+
+    /// <summary>Whether an edit may replace a post's mentions.</summary>
+    internal bool EditsMentions { get; private init; }
 
     /// <summary>Whether a new device must have its neutral name.</summary>
     internal bool HasPrivateDeviceNames { get; private init; }

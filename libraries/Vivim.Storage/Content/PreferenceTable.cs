@@ -58,6 +58,18 @@ public sealed class PreferenceTable(SqlDatabase database)
         database.Query(
             "SELECT name FROM preference WHERE owner = @p0 AND kind = @p1", row => row.GetString(0), owner, (int)kind);
 
+    /// <summary>Lists the preferences of one kind that have a value, each as its owner and its name.</summary>
+    /// <param name="owner">Null for everybody's.</param>
+    public List<KeyValuePair<string, string>> ListWithValue(V1.PreferenceKind kind, string value, string? owner)
+    {
+        const string select = "SELECT owner, name FROM preference WHERE kind = @p0 AND value = @p1";
+        return owner is null
+            ? database.Query(select, Read, (int)kind, value)
+            : database.Query($"{select} AND owner = @p2", Read, (int)kind, value, owner);
+
+        static KeyValuePair<string, string> Read(DbDataReader row) => new(row.GetString("owner"), row.GetString("name"));
+    }
+
     /// <summary>Changes one preference atomically, and notes no time.</summary>
     /// <param name="change">Gives the new value from the present one. An empty value stands for no preference.</param>
     /// <returns>The new value.</returns>

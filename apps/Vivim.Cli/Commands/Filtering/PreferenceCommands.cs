@@ -7,11 +7,23 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Filtering;
 
-/// <summary><c>vivim mute|mute-word|block|preferences</c>. Only the called operator and the person's own learn of these.</summary>
+/// <summary><c>vivim mute|mute-word|follow-tag|preferences</c>. Only the called operator and the person's own learn of these.</summary>
 internal static class PreferenceCommands
 {
-    public static Command Mute(CommandRunner vivim) =>
-        Person(vivim, V1.PreferenceKind.Mute, "Hide somebody from your feeds, counts, notifications and searches");
+    public static Command Mute(CommandRunner vivim)
+    {
+        var who = IdentityCommands.Who();
+        var undo = SocialArguments.Undo("End it");
+        var command = new Command("mute", "Hide somebody from your feeds, counts, notifications and searches") { who, undo };
+        return vivim.Run(command, async (context, cancellationToken) =>
+        {
+            var did = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
+            var isOn = !context.Arguments.GetValue(undo);
+            await PreferAsync(context, V1.PreferenceKind.Mute, $"{did}", isOn ? "on" : "", cancellationToken);
+            context.Terminal.ShowLine(new { did = $"{did}", isOn }, $"mute {did}: {(isOn ? "on" : "off")}");
+            return ExitCodes.Success;
+        });
+    }
 
     public static Command MuteWord(CommandRunner vivim)
     {
@@ -28,13 +40,19 @@ internal static class PreferenceCommands
         });
     }
 
-    /// <param name="show">The chain has blocks too, and its command shares the word.</param>
-    public static Command Block(CommandRunner vivim, Command show)
+    public static Command FollowTag(CommandRunner vivim)
     {
-        var command = Person(vivim, V1.PreferenceKind.Block, "Mute somebody, and hide replies to them and quotes of them; or show a block");
-        command.Arguments[0].Arity = ArgumentArity.ZeroOrOne;
-        command.Add(show);
-        return command;
+        var name = new Argument<string>("TAG") { Description = "A hashtag, with or without its #" };
+        var undo = SocialArguments.Undo("End it");
+        var command = new Command("follow-tag", "Get the posts with a hashtag in your feed. Only your operator learns it") { name, undo };
+        return vivim.Run(command, async (context, cancellationToken) =>
+        {
+            var tag = context.Arguments.GetRequiredValue(name).Trim().TrimStart('#', '＃').ToLowerInvariant();
+            var isOn = !context.Arguments.GetValue(undo);
+            await PreferAsync(context, V1.PreferenceKind.FollowTag, tag, isOn ? "on" : "", cancellationToken);
+            context.Terminal.ShowLine(new { tag, isOn }, $"follow-tag #{tag}: {(isOn ? "on" : "off")}");
+            return ExitCodes.Success;
+        });
     }
 
     public static Command Build(CommandRunner vivim) => new("preferences", "What this cluster shows you")
@@ -52,19 +70,6 @@ internal static class PreferenceCommands
         Choose(vivim, V1.PreferenceKind.Label, "Choose what a label, such as spam, does for you", "default", "hide", "warn", "show"),
     };
 
-    private static Command Person(CommandRunner vivim, V1.PreferenceKind kind, string description)
-    {
-        var (who, undo) = (IdentityCommands.Who(), SocialArguments.Undo("End it"));
-        return vivim.Run(new Command(KebabCase.Of($"{kind}"), description) { who, undo }, async (context, cancellationToken) =>
-        {
-            var (did, isOn) =
-                (await context.ResolveAsync(context.Arguments.GetValue(who) ?? "", cancellationToken), !context.Arguments.GetValue(undo));
-            await PreferAsync(context, kind, $"{did}", isOn ? "on" : "", cancellationToken);
-            context.Terminal.ShowLine(new { did = $"{did}", isOn }, $"{KebabCase.Of($"{kind}")} {did}: {(isOn ? "on" : "off")}");
-            return ExitCodes.Success;
-        });
-    }
-
     /// <param name="values">The first one removes the preference.</param>
     private static Command Choose(CommandRunner vivim, V1.PreferenceKind kind, string description, params string[] values)
     {
@@ -79,7 +84,7 @@ internal static class PreferenceCommands
         });
     }
 
-    private static async Task PreferAsync(
+    public static async Task PreferAsync(
         CommandContext context, V1.PreferenceKind kind, string name, string value, CancellationToken cancellationToken)
     {
         using var key = context.OpenKey();

@@ -5,6 +5,7 @@ using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
+using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions.Actions;
 using V1 = Vivim.Protocol.V1;
@@ -89,7 +90,11 @@ internal static class FriendCommands
             var nextPage = answer.NextPageToken.Length > 0 ? answer.NextPageToken : null;
             context.Terminal.Show(new { did = $"{did}", people = answer.Profiles, nextPage }, text =>
             {
-                foreach (var friend in answer.Profiles) text.Line($"{ShortDid.Label(friend.Did, friend.Name)}");
+                foreach (var friend in answer.Profiles)
+                {
+                    text.Line($"{ShortDid.Label(friend.Did, ProfileView.Label(friend.Name, friend.IsAgent))}");
+                }
+
                 if (nextPage is not null) text.Line($"more: --page {nextPage}");
                 else if (answer.Profiles.Count == 0) text.Line($"Nobody.");
             });

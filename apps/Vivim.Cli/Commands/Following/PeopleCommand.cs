@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
+using Vivim.Protocol.Feeds;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Following;
@@ -43,7 +44,7 @@ internal static class PeopleCommand
         foreach (var person in people)
         {
             page.Line($"person {person.Did}");
-            page.Quote($"{person.Name}\n{person.About}".TrimEnd());
+            page.Quote($"{ProfileView.Label(person.Name, person.IsAgent)}\n{person.About}".TrimEnd());
             page.Line($"");
         }
     }

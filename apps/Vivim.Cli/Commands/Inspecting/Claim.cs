@@ -51,7 +51,7 @@ internal sealed record Claim(string Kind, bool Exists, string Text, string? Foll
                 var post = PostRecord.FromBytes(value);
                 var fate = post.IsDeleted ? $"deleted it at height {post.DeletionHeight}" : $"its latest revision is {post.Edits}";
                 var links = (post.ReplyTo is { } parent ? $" in reply to {parent.Id}" : "")
-                    + (post.Quote is { } quote ? $" quoting {quote.Id}" : "");
+                    + (post.Quote is { } quote ? $" {(post.IsRepost ? "reposting" : "quoting")} {quote.Id}" : "");
                 return new("post", Exists: true, $"{post.Author} wrote {name}{links} at height {post.Created.Height}, and {fate}");
             case SocialKey.RevisionTag:
                 var revision = Revision.FromBytes(value);
@@ -70,7 +70,7 @@ internal sealed record Claim(string Kind, bool Exists, string Text, string? Foll
         var document = facts.DocumentOf(said);
         return new("text", Exists: true, $"revision {said.Revision} of post {said.Post} {string.Concat(files)}says:")
         {
-            Quoted = [document.Text, .. document.Captions.Select(caption => caption.Alt).Where(alt => alt.Length > 0)],
+            Quoted = [.. document.ListTextsWithAlts().DefaultIfEmpty("")],
         };
     }
 

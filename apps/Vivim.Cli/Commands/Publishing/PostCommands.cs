@@ -22,6 +22,8 @@ internal static class PostCommands
         A post needs a visible text, --attach or --quote. Only a post to friends or a circle can expire. Such a post takes
         no --mention or --quote, and only its text can be edited.
 
+        In a public post, #word is a hashtag, and @ with a whole DID a mention. The node fetches a card for its first link.
+
         A picture, video or sound loses its metadata, such as its GPS position. One that cannot be cleaned fails with
         METADATA_NOT_REMOVABLE. A document goes unchanged, with a warning. Edits, profiles and messages follow these rules too.
         """;
@@ -30,6 +32,8 @@ internal static class PostCommands
         An edit keeps a public post's warning, unless you give `--warning ''`. It keeps the language, and the alt text of
         each file that stays the same, unless the cluster lacks the earlier text. For a post with files, repeat --attach or
         add --detach; otherwise the edit fails with HAS_ATTACHMENTS.
+
+        The mentions in the text follow the text. The others stay, unless you give --mention or --no-mentions.
         """;
 
     private static readonly string TextDescription = $"At most {Document.MaxTextBytes} bytes; {TextArgument.Hint}";
@@ -41,6 +45,9 @@ internal static class PostCommands
     private static readonly Option<FileInfo[]> Files = new("--attach") { Description = "A file; up to 4 times", HelpName = "FILE" };
     private static readonly Option<string> Warning =
         new("--warning") { Description = "A content warning, behind which readers open the post", HelpName = "TEXT" };
+    private static readonly Option<string[]> Mentioned =
+        new("--mention") { Description = "A person to notify; up to 16 times", HelpName = "WHO" };
+    private static readonly Option<bool> NoCard = new("--no-card") { Description = "Fetch no card for the link" };
 
     public static Argument<string> EmojiArgument() => new("EMOJI")
     {
@@ -51,13 +58,12 @@ internal static class PostCommands
     public static Command Post(CommandRunner vivim)
     {
         var text = new Argument<string?>("TEXT") { Description = TextDescription, Arity = ArgumentArity.ZeroOrOne };
-        var mentions = new Option<string[]>("--mention") { Description = "A person to notify; up to 16 times", HelpName = "WHO" };
         var replyTo = IdArgument.PostOption("--reply-to", "The post that this one answers");
         var quote = IdArgument.PostOption("--quote", "The post that this one quotes");
         var command = new ExplainedCommand("post", "Publish a post", PostRemarks)
         {
-            text, Files, Alts, AttachmentUpload.KeepMetadata, Language, Warning, mentions, replyTo, quote, ReplyCommands.LimitOption,
-            PrivatePosts.Audience, MessageDraft.Expires,
+            text, Files, Alts, AttachmentUpload.KeepMetadata, Language, Warning, Mentioned, NoCard, replyTo, quote,
+            ReplyCommands.LimitOption, PrivatePosts.Audience, MessageDraft.Expires,
         };
         command.Validators.Add(result =>
         {
@@ -73,7 +79,7 @@ internal static class PostCommands
             var answered = arguments.GetValue(replyTo);
             if (await PrivatePosts.IsPrivateAsync(context, answered, arguments.GetValue(quote), cancellationToken))
             {
-                if (arguments.GetResult(mentions) is not null || arguments.GetResult(quote) is not null)
+                if (arguments.GetResult(Mentioned) is not null || arguments.GetResult(quote) is not null)
                 {
                     throw new CommandFailedException("MALFORMED", "--mention and --quote are only for public posts");
                 }
@@ -89,12 +95,6 @@ internal static class PostCommands
 
             using var key = context.OpenKey();
             var person = await context.PersonAsync(key, cancellationToken);
-            var mentioned = new List<Did>();
-            foreach (var who in context.Arguments.GetValue(mentions) ?? [])
-            {
-                mentioned.Add(await context.ResolveAsync(who, cancellationToken));
-            }
-
             var parent = await context.ResolveIdAsync(replyTo, cancellationToken);
             var quoted = await context.ResolveIdAsync(quote, cancellationToken);
             await PrivatePosts.RequirePublicAsync(context, parent, cancellationToken);
@@ -103,7 +103,7 @@ internal static class PostCommands
             var draft = await DraftAsync(context, context.Arguments.GetValue(text) ?? "", upload, cancellationToken);
             draft = draft with { ReplyLimit = ReplyCommands.ParseLimit(arguments.GetValue(ReplyCommands.LimitOption)) };
             var receipt = await upload.PublishAsync(
-                () => person.PostAsync(draft, mentioned, parent, quoted, cancellationToken),
+                () => person.PostAsync(draft, mentions: null, parent, quoted, cancellationToken),
                 posted => Hash256.FromHex(posted.TransactionId));
             upload.ShowReceipt(receipt, "post");
             return ExitCodes.Success;
@@ -116,10 +116,11 @@ internal static class PostCommands
         var text = new Argument<string>("TEXT") { Description = TextDescription };
         var detach =
             new Option<bool>("--detach") { Description = "Remove the post's attachments. To keep them, repeat --attach" };
+        var noMentions = new Option<bool>("--no-mentions") { Description = "Remove the mentions that the text does not have" };
         var command = new ExplainedCommand(
             "edit", "Replace the text of your post. Nodes no longer serve the earlier one", EditRemarks)
         {
-            post, text, Files, Alts, AttachmentUpload.KeepMetadata, Language, Warning, detach,
+            post, text, Files, Alts, AttachmentUpload.KeepMetadata, Language, Warning, Mentioned, noMentions, NoCard, detach,
         };
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
@@ -131,11 +132,13 @@ internal static class PostCommands
             var earlier = await ReadEarlierAsync(context, id, dropsFilesUnasked, upload, cancellationToken);
             var draft = await DraftAsync(context, context.Arguments.GetRequiredValue(text), upload, cancellationToken);
             if (earlier is not null) draft = KeepUnchanged(context, draft, earlier, upload);
+            if (context.Arguments.GetValue(noMentions)) draft = draft with { Mentions = draft.Mentions ?? [] };
+            await WarnOfFixedMentionsAsync(context, draft, upload, cancellationToken);
             upload.ShowReceipt(await upload.PublishAsync(() => person.EditAsync(id, draft, cancellationToken), _ => id));
 
             async Task<Sent> EditPrivateAsync(MessageDevice device, SocialMessage message)
             {
-                Option[] others = [Files, Alts, Language, detach];
+                Option[] others = [Files, Alts, Language, Mentioned, noMentions, detach];
                 if (others.Any(option => context.Arguments.GetResult(option) is { Implicit: false }))
                 {
                     throw new CommandFailedException("MALFORMED", "only the text of a private post can be edited");
@@ -198,6 +201,7 @@ internal static class PostCommands
         await PrivatePosts.PostAsync(context, draft, parent, cancellationToken);
     }
 
+    /// <summary>Reads the text of a private post, which has its warning in its first line.</summary>
     private static async Task<string> ReadTextAsync(CommandContext context, string text, CancellationToken cancellationToken) =>
         new ContentWarning(context.Arguments.GetValue(Warning) ?? "", await context.ReadTextAsync(text, cancellationToken)).ToText();
 
@@ -208,9 +212,13 @@ internal static class PostCommands
         var files = context.Arguments.GetValue(Files) ?? [];
         var alts = context.Arguments.GetValue(Alts) ?? [];
         if (alts.Length > files.Length) throw new CommandFailedException("MALFORMED", "there are more alt texts than files");
-        var draft = new Draft(
-            await ReadTextAsync(context, text, cancellationToken), context.Arguments.GetValue(Language) ?? "")
+        List<Did> mentioned = [];
+        foreach (var who in context.Arguments.GetValue(Mentioned) ?? []) mentioned.Add(await context.ResolveAsync(who, cancellationToken));
+        var draft = new Draft(await context.ReadTextAsync(text, cancellationToken), context.Arguments.GetValue(Language) ?? "")
         {
+            Warning = context.Arguments.GetValue(Warning) ?? "",
+            Mentions = mentioned.Count > 0 ? mentioned : null,
+            OmitsCard = context.Arguments.GetValue(NoCard),
             Attachments = [.. files.Select((_, i) => new Attachment(default, new Caption("", alts.ElementAtOrDefault(i) ?? "")))],
         };
         draft.ToDocument(author: default, nonce: 0).Check();
@@ -247,7 +255,7 @@ internal static class PostCommands
         return null;
     }
 
-    /// <summary>Keeps the language, the content warning, and the alt text of each file that stays, unless the user gives another.</summary>
+    /// <summary>Keeps the language, the content warning, the card, and the alt text of each file that stays, unless the user gives another.</summary>
     private static Draft KeepUnchanged(CommandContext context, Draft draft, Draft earlier, AttachmentUpload upload)
     {
         var attachments = draft.Attachments.ToList();
@@ -268,14 +276,30 @@ internal static class PostCommands
             }
         }
 
-        var warning = ContentWarning.Parse(earlier.Text).Warning;
-        if (warning.Length > 0 && context.Arguments.GetResult(Warning) is null && ContentWarning.Parse(draft.Text).Warning.Length == 0)
+        if (earlier.Warning.Length > 0 && context.Arguments.GetResult(Warning) is null)
         {
-            context.Terminal.Remark($"The post keeps its content warning, which --warning '' removes: {warning}");
-            draft = draft with { Text = new ContentWarning(warning, draft.Text).ToText() };
+            context.Terminal.Remark($"The post keeps its content warning, which --warning '' removes: {earlier.Warning}");
+            draft = draft with { Warning = earlier.Warning };
         }
 
-        return draft with { Attachments = attachments, Language = context.Arguments.GetValue(Language) ?? earlier.Language };
+        return draft with
+        {
+            Attachments = attachments,
+            Language = context.Arguments.GetValue(Language) ?? earlier.Language,
+            Tags = earlier.Tags,
+            Card = draft.OmitsCard ? null : earlier.Card,
+        };
+    }
+
+    private static async Task WarnOfFixedMentionsAsync(
+        CommandContext context, Draft draft, AttachmentUpload upload, CancellationToken cancellationToken)
+    {
+        if (draft.Mentions is null && Mentions.Find(draft.Text).Count == 0) return;
+        var version = (await context.Client.GetStatusAsync(cancellationToken)).RulesVersion;
+        if (version >= RepostAction.RulesVersion) return;
+        upload.Warn(
+            $"the post's mentions stay as they were, since changing them needs rules-version {RepostAction.RulesVersion}; "
+            + $"to activate the next version, each validator runs: vivim validators activate-rules {version + 1} --height N");
     }
 
     /// <summary>The post may have the file with its metadata, and so under another CID.</summary>

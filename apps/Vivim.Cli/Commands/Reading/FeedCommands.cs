@@ -5,6 +5,7 @@ using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
+using Vivim.Protocol.Feeds;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Reading;
@@ -27,7 +28,7 @@ internal static class FeedCommands
     {
         var author = new Argument<string?>("WHO")
         {
-            Description = "Only this person's posts, or those of circle:NAME",
+            Description = "Only this person's posts, those of circle:NAME, or those with '#TAG'",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var everybody = new Option<bool>("--public") { Description = "Everybody's posts" };
@@ -47,11 +48,15 @@ internal static class FeedCommands
                 return;
             }
 
-            var (kind, subject) = who is not null
-                ? (V1.FeedKind.Profile, $"{await context.ResolveForReadingAsync(who, cancellationToken)}")
-                : (context.Arguments.GetValue(everybody) ? V1.FeedKind.Public : V1.FeedKind.Home, "");
+            var kind = who switch
+            {
+                null => context.Arguments.GetValue(everybody) ? V1.FeedKind.Public : V1.FeedKind.Home,
+                ['#' or '＃', ..] => V1.FeedKind.Tag,
+                _ => V1.FeedKind.Profile,
+            };
+            var subject = kind == V1.FeedKind.Profile ? $"{await context.ResolveForReadingAsync(who!, cancellationToken)}" : who ?? "";
             if (isWatched) await MergedFeeds.WatchAsync(feeds, context, kind, subject, cancellationToken);
-            else if (kind == V1.FeedKind.Public) await ListAsync(feeds, context, kind, subject, cancellationToken);
+            else if (kind is V1.FeedKind.Public or V1.FeedKind.Tag) await ListAsync(feeds, context, kind, subject, cancellationToken);
             else MergedFeeds.Show(context, await MergedFeeds.MergeAsync(feeds, context, kind, subject, cancellationToken));
         });
 
@@ -79,13 +84,16 @@ internal static class FeedCommands
             Description = "Words in any script, links, hashtags or emoji",
             Arity = ArgumentArity.OneOrMore,
         };
-        var command = new Command("search", "Find people by name, and the posts that have all of some words") { words, Limit, Token };
+        var from = new Option<string>("--from") { Description = "Only this person's posts", HelpName = "WHO" };
+        var command = new Command("search", "Find people by name, and the posts that have all of some words") { words, from, Limit, Token };
         return vivim.Read(command, isPublic: _ => true, async (feeds, context, cancellationToken) =>
         {
             var query = string.Join(' ', context.Arguments.GetRequiredValue(words));
             var token = context.Arguments.GetValue(Token)!;
+            var author = context.Arguments.GetValue(from);
+            if (author is not null) query += $" from:{await context.ResolveForReadingAsync(author, cancellationToken)}";
             var posts = await MergedFeeds.MergeAsync(feeds, context, V1.FeedKind.Search, query, cancellationToken);
-            var people = token.Length == 0 ? await PeopleCommand.PreviewAsync(context, query, cancellationToken) : [];
+            var people = token.Length == 0 && author is null ? await PeopleCommand.PreviewAsync(context, query, cancellationToken) : [];
             context.Terminal.Show(new { posts = posts.ToJson(), nextPage = NextOf(posts.Next), people }, page =>
             {
                 PeopleCommand.Write(page, people);
@@ -134,10 +142,17 @@ internal static class FeedCommands
     /// <param name="isOpen">Whether to show what lies behind a content warning.</param>
     private static void Write(Page page, V1.FeedPost post, bool isOpen)
     {
+        if (post.Original is { } original)
+        {
+            page.Line($"repost {post.Id}");
+            page.Line($"by {LabelAuthor(post)} at {UtcTime.Of(post.TimeMs)}, of:");
+            post = original;
+        }
+
         page.Line($"post {post.Id}");
         var through = post.Through.Length > 0 ? $", through {post.Through}," : "";
         var edited = post.Edits > 0 ? ", edited" : "";
-        page.Line($"by {ShortDid.Label(post.Author, post.AuthorName)}{through} at {UtcTime.Of(post.TimeMs)}{edited}");
+        page.Line($"by {LabelAuthor(post)}{through} at {UtcTime.Of(post.TimeMs)}{edited}");
         if (post.ReplyTo.Length > 0) page.Line($"replies to {post.ReplyTo}");
         if (post.Quote.Length > 0) page.Line($"{(post.IsRepost ? "reposts" : "quotes")} {post.Quote}");
         if (post.IsHidden) page.Line($"hidden from other readers by the thread's author");
@@ -158,16 +173,26 @@ internal static class FeedCommands
 
         if (post.Replies > 0) page.Line($"replies: {post.Replies}");
         if (post.Reposts > 0) page.Line($"reposts: {post.Reposts}");
-        if (post.Quotes > post.Reposts) page.Line($"quotes: {post.Quotes - post.Reposts}");
+        if (post.Quotes > 0) page.Line($"quotes: {post.Quotes}");
         foreach (var reaction in post.Reactions) page.Line($"reactions: {reaction.Count} × {reaction.Emoji}");
         page.Line($"");
     }
 
+    private static string LabelAuthor(V1.FeedPost post) =>
+        ShortDid.Label(post.Author, ProfileView.Label(post.AuthorName, post.AuthorIsAgent));
+
     private static void WriteContent(Page page, V1.FeedPost post)
     {
+        if (post.ContentWarning.Length > 0) page.Line($"content warning: {post.ContentWarning}");
         if (post.IsDeleted) page.Line($"deleted");
         else if (post.Missing.Length > 0) page.Line($"no text: {post.Missing}");
         else if (!post.IsRepost) page.Quote(post.Text);
+        if (post.Card is { } card)
+        {
+            page.Line($"link {card.Url}");
+            page.Quote($"{card.Title}\n{card.Description}".TrimEnd());
+        }
+
         foreach (var file in post.Attachments)
         {
             page.Line($"file {file.Cid}");

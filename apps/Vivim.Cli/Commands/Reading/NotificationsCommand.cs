@@ -7,6 +7,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Protocol;
+using Vivim.Protocol.Feeds;
 using static Vivim.Cli.Commands.Reading.FeedCommands;
 using V1 = Vivim.Protocol.V1;
 
@@ -41,7 +42,7 @@ internal static class NotificationsCommand
         {
             foreach (var one in notifications)
             {
-                var actor = ShortDid.Label(one.Actor, one.ActorName);
+                var actor = ShortDid.Label(one.Actor, ProfileView.Label(one.ActorName, one.ActorIsAgent));
                 var subject = one is { Post: "", Audience: { } circle } ? $"{circle} ({one.AudienceName})" : one.Post;
                 var kind = one.Reposted is null ? one.Kind : "repost";
                 var details = string.Concat(
@@ -64,6 +65,7 @@ internal static class NotificationsCommand
         new(one.Cursor, KebabCase.Of($"{one.Kind}"), one.Actor, one.Post, one.IsRead, one.ActorName)
         {
             TimeMs = one.TimeMs == 0 ? null : one.TimeMs,
+            ActorIsAgent = one.ActorIsAgent,
             Emoji = one.Emoji.Length == 0 ? null : one.Emoji,
             Reposted = one.Reposted.Length == 0 ? null : one.Reposted,
         };
@@ -103,5 +105,8 @@ internal static class NotificationsCommand
 
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Reposted { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool ActorIsAgent { get; init; }
     }
 }

@@ -3,6 +3,7 @@ using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
@@ -21,14 +22,20 @@ internal static class PersonCommands
         var about =
             new Option<string>("--about") { Description = $"A text about you; {TextArgument.Hint}", HelpName = "TEXT" };
         var picture = new Option<FileInfo?>("--picture") { Description = "Your picture", HelpName = "FILE" };
+        var isAgent = new Option<bool>("--agent") { Description = "Say that an AI agent runs this account" };
         var command = new Command("set", "Replace your profile. What you leave out is removed")
         {
-            name, about, picture, AttachmentUpload.KeepMetadata,
+            name, about, picture, isAgent, AttachmentUpload.KeepMetadata,
         };
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
             var text = await context.ReadTextAsync(context.Arguments.GetValue(about) ?? "", cancellationToken);
-            var draft = new Draft($"{context.Arguments.GetRequiredValue(name)}\n{text}".TrimEnd());
+            var draft = new Draft(text.TrimEnd())
+            {
+                Name = context.Arguments.GetRequiredValue(name),
+                IsAgent = context.Arguments.GetValue(isAgent),
+            };
+            draft.ToDocument(author: default, nonce: 0).Check();
             var upload = new AttachmentUpload(context, person);
             if (context.Arguments.GetValue(picture) is { } file)
             {
@@ -50,16 +57,16 @@ internal static class PersonCommands
             var revision = facts.ValueOf(SocialKey.Profile(did)) is { } value
                 ? Revision.FromBytes(value.Span)
                 : throw new CommandFailedException("NO_PROFILE", $"{did} has no profile");
-            var text = await context.ReadPublicAsync(key => ReadProfileTextAsync(context.Client, key, did, revision, cancellationToken))
+            var profile = await context.ReadPublicAsync(key => ReadProfileAsync(context.Client, key, did, revision, cancellationToken))
                 ?? throw new CommandFailedException("CONTENT_UNKNOWN", $"this cluster lacks the profile's text, {revision.Files.Document}");
-            var (lines, picture) = (text.Split('\n'), revision.Files.Attachments is [var first, ..] ? $"{first}" : null);
+            var picture = revision.Files.Attachments is [var first, ..] ? $"{first}" : null;
             var claim = (await context.Client.GetClaimsAsync(did, cancellationToken)).Domain;
             var domain = claim?.Status == V1.DomainStatus.Verified ? claim.Domain : null;
             var score = await ReadScoreAsync(context.Client, did, cancellationToken);
             context.Terminal.Show(
-                new { did = $"{did}", name = lines[0], about = string.Join('\n', lines[1..]), picture, domain, score },
-                ("name", lines[0]), ("did", did), ("domain", domain), ("score", score),
-                ("about", lines.Length > 1 ? lines[1..] : null), ("picture", picture));
+                new { did = $"{did}", profile.Name, profile.About, profile.IsAgent, picture, domain, score },
+                ("name", ProfileView.Label(profile.Name, profile.IsAgent)), ("did", did), ("domain", domain), ("score", score),
+                ("about", profile.About.Length > 0 ? profile.About.Split('\n') : null), ("picture", picture));
             return ExitCodes.Success;
         });
     }
@@ -78,11 +85,17 @@ internal static class PersonCommands
     }
 
     /// <summary>Downloading the proven document needs a key. Without one, the text is the node's claim.</summary>
-    private static async Task<string?> ReadProfileTextAsync(
+    private static async Task<V1.PersonProfile?> ReadProfileAsync(
         VivimClient client, SigningKey? key, Did person, Revision revision, CancellationToken cancellationToken)
     {
-        if (key is not null) return (await client.Content(key).ReadDocumentAsync(revision, person, cancellationToken))?.Text;
+        if (key is not null)
+        {
+            return await client.Content(key).ReadProfileAsync(revision, person, cancellationToken) is { } document
+                ? new V1.PersonProfile { Name = document.Name, About = document.Text, IsAgent = document.IsAgent }
+                : null;
+        }
+
         var profiles = await client.People().GetProfilesAsync([person], cancellationToken);
-        return profiles is [{ IsMissing: false } profile] ? $"{profile.Name}\n{profile.About}".TrimEnd() : null;
+        return profiles is [{ IsMissing: false } profile] ? profile : null;
     }
 }

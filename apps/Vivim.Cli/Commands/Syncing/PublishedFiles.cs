@@ -2,7 +2,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
-using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -81,7 +81,10 @@ internal sealed class PublishedFiles
                 if (post.IsDeleted || post.Author != person) continue;
                 published.Posts.Add(new ProvenPost(id, post));
                 published.Add(post.Latest, PostFiles.PinReason, $"post {id}");
-                if (listed.TryGetValue(id, out var shown)) published.Rebuild(shown, post);
+                if (listed.TryGetValue(id, out var shown) && PostDocuments.Rebuild(shown, post) is { } document)
+                {
+                    published.Documents[post.Latest.Files.Document] = document;
+                }
             }
         }
 
@@ -109,22 +112,6 @@ internal sealed class PublishedFiles
         return posts;
     }
 
-    private void Rebuild(V1.FeedPost shown, PostRecord post)
-    {
-        if (shown.Salt.Length != Hash256.Size) return;
-        List<Caption> captions = [.. shown.Attachments.Select(file => new Caption(file.MediaType, file.Alt))];
-        var document = new Document(post.Author, post.Latest.Nonce, new Hash256(shown.Salt.Span), shown.Text, shown.Language, captions);
-        try
-        {
-            var bytes = document.ToBytes();
-            if (Cid.Of(CidCodec.Raw, bytes) == post.Latest.Files.Document) Documents[post.Latest.Files.Document] = bytes;
-        }
-        catch (MalformedException)
-        {
-            // The node has shown what no document can hold, so the file is downloaded.
-        }
-    }
-
     private void AddProfile(Revision profile)
     {
         Profile = profile;
@@ -133,7 +120,7 @@ internal sealed class PublishedFiles
 
     private void Add(Revision revision, string reason, string use)
     {
-        foreach (var cid in revision.Files.Attachments.Prepend(revision.Files.Document)) Files[cid] = reason;
+        foreach (var cid in revision.Files.List()) Files[cid] = reason;
         uses.TryAdd(revision.Files.Document, $"the text of {use}");
         foreach (var cid in revision.Files.Attachments) uses.TryAdd(cid, $"an attachment of {use}");
     }

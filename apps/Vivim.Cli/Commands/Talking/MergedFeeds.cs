@@ -2,6 +2,8 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Events;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Transactions;
 using static Vivim.Cli.Commands.Reading.FeedCommands;
 using V1 = Vivim.Protocol.V1;
@@ -63,7 +65,7 @@ internal static class MergedFeeds
         FeedClient feeds, CommandContext context, V1.FeedKind kind, string subject, CancellationToken cancellationToken)
     {
         var next = new EventCursor((await context.Client.GetStatusAsync(cancellationToken)).Height + 1, 0);
-        using var feed = kind == V1.FeedKind.Public
+        using var feed = kind is V1.FeedKind.Public or V1.FeedKind.Tag
             ? null
             : await PrivateFeed.TryOpenAsync(context, cancellationToken, isWatched: true, mayClaim: true);
         var streams = new List<Func<CancellationToken, IAsyncEnumerable<Action>>> { WatchPublic };
@@ -91,7 +93,15 @@ internal static class MergedFeeds
     private static bool Belongs(V1.SocialMessage post, V1.FeedKind kind, string subject) => kind switch
     {
         V1.FeedKind.Profile => post.Sender == subject,
-        V1.FeedKind.Search => MessageCommands.HasWords(post, subject),
+        V1.FeedKind.Search => subject.Split(' ').All(word => Matches(post, word)),
         _ => true,
     };
+
+    private static bool Matches(V1.SocialMessage post, string word)
+    {
+        if (word.StartsWith("from:did:", StringComparison.Ordinal)) return word == $"from:{post.Sender}";
+        return Hashtags.Find(word) is [var tag, ..]
+            ? Hashtags.Find(post.Content?.Text ?? "").Exists(own => Scripts.FoldCase(own) == Scripts.FoldCase(tag))
+            : MessageCommands.HasWords(post, word);
+    }
 }

@@ -4,6 +4,7 @@ using Vivim.Devices.Circles;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
@@ -15,6 +16,7 @@ internal sealed class PrivateFeed : IDisposable
     private readonly SigningKey ownedKey;
     private readonly HashSet<string> muted;
     private readonly HashSet<string> silenced;
+    private readonly MutedWords mutedWords;
 
     private PrivateFeed(SigningKey key, MessageDevice device, IEnumerable<V1.Preference> preferences)
     {
@@ -22,6 +24,7 @@ internal sealed class PrivateFeed : IDisposable
         ownedKey = key;
         muted = [.. names[V1.PreferenceKind.Mute], .. names[V1.PreferenceKind.Block]];
         silenced = [.. names[V1.PreferenceKind.Notify]];
+        mutedWords = new MutedWords(names[V1.PreferenceKind.MuteWord]);
         Device = device;
     }
 
@@ -115,10 +118,10 @@ internal sealed class PrivateFeed : IDisposable
 
     /// <summary>Lists the device's notifications that are not muted or turned off, newest first.</summary>
     public IEnumerable<PrivateNotification> ListNotifications() => Device.Notifications.List()
-        .Where(one => !muted.Contains(one.Message.Sender) && !silenced.Contains(KebabCase.Of($"{one.Kind}")));
+        .Where(one => !IsMuted(one.Message) && !silenced.Contains(KebabCase.Of($"{one.Kind}")));
 
     public bool IsShown(V1.SocialMessage post) =>
-        post is { IsPost: true, IsDeleted: false } && !muted.Contains(post.Sender);
+        post is { IsPost: true, IsDeleted: false } && !IsMuted(post);
 
     /// <summary>Yields a way to show each post that arrives or changes.</summary>
     public IAsyncEnumerable<Action> Watch(
@@ -139,6 +142,10 @@ internal sealed class PrivateFeed : IDisposable
         Device.Dispose();
         ownedKey.Dispose();
     }
+
+    /// <summary>No node can read these posts, so the device applies the muted words.</summary>
+    private bool IsMuted(V1.SocialMessage post) =>
+        muted.Contains(post.Sender) || (post.Sender != $"{Device.Person}" && mutedWords.AreIn(post.Content?.Text ?? ""));
 
     /// <summary>A key operation erases the endpoint, so its absence then does not show that there is no mailbox.</summary>
     private static async Task<bool> MayHaveLostEndpointAsync(

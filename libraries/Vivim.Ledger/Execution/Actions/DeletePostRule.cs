@@ -4,7 +4,7 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution.Actions;
 
-/// <summary>An author marks a post as deleted. The events name the reply and the quote that this takes away.</summary>
+/// <summary>An author marks a post as deleted. The events name the reply, quote or repost that this takes away.</summary>
 internal sealed class DeletePostRule : ActionRule<DeletePostAction>
 {
     protected override ReceiptCode Execute(DeletePostAction action, Transaction transaction, BlockEffects block)
@@ -16,7 +16,13 @@ internal sealed class DeletePostRule : ActionRule<DeletePostAction>
         var (author, id) = (post.Author, transaction.Id);
         block.Emit(LedgerEventType.PostDeleted, author, author, id, new(action.Post, 0, 0));
         if (post.ReplyTo is { } above) block.Emit(LedgerEventType.ReplyDeleted, author, above.Author, id, new(above.Id, 0, 0));
-        if (post.Quote is { } inside) block.Emit(LedgerEventType.QuoteDeleted, author, inside.Author, id, new(inside.Id, 0, 0));
+        if (post.Quote is not { } inside) return ReceiptCode.Ok;
+
+        var repostKey = SocialKey.Repost(inside.Id, author);
+        var isRepost = block.State.Get(repostKey).AsSpan().SequenceEqual(action.Post.Bytes);
+        if (isRepost) block.State.Set(repostKey, null);
+        var type = isRepost ? LedgerEventType.RepostDeleted : LedgerEventType.QuoteDeleted;
+        block.Emit(type, author, inside.Author, id, new(inside.Id, 0, 0));
         return ReceiptCode.Ok;
     }
 }

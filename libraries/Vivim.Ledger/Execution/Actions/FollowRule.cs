@@ -14,6 +14,7 @@ internal sealed class FollowRule : ActionRule<FollowAction>
         if (followee == follower) return ReceiptCode.SelfFollow;
         if (!state.IsRegistered(followee)) return ReceiptCode.FolloweeUnknown;
         if (state.IsDeleted(followee)) return ReceiptCode.PersonDeleted;
+        if (state.Blocks(followee, follower)) return ReceiptCode.Blocked;
         var edge = StateKey.Edge(follower, followee);
         if (state.Get(edge) is not null) return ReceiptCode.AlreadyFollowing;
         var happened = block.Emit(LedgerEventType.Followed, follower, followee, transaction.Id);

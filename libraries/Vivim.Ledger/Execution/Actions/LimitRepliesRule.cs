@@ -23,6 +23,7 @@ internal sealed class LimitRepliesRule : ActionRule<LimitRepliesAction>
         if (post is not { IsDeleted: false }) return SocialState.WhyGone(post);
         if (post.Author != transaction.Sender) return ReceiptCode.NotTheAuthor;
         if (post.ReplyTo is not null) return ReceiptCode.NotFirstPost;
+        if (block.Rules.HasReposts && post.IsRepost) return ReceiptCode.PostIsRepost;
         Apply(action.Post, action.Limit, transaction, block);
         return ReceiptCode.Ok;
     }

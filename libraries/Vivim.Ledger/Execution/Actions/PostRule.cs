@@ -1,3 +1,4 @@
+using Vivim.Protocol;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
@@ -8,22 +9,30 @@ namespace Vivim.Ledger.Execution.Actions;
 /// <summary>A person publishes a post. The rules cannot see its files, which travel beside the chain.</summary>
 internal sealed class PostRule : ActionRule<PostAction>
 {
-    public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) =>
-        transaction.Action is PostAction { ReplyLimit: not V1.ReplyLimit.None } && !terms.Rules.HasReplyLimits
+    public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms)
+    {
+        var action = (PostAction)transaction.Action;
+        return action.ReplyLimit != V1.ReplyLimit.None && !terms.Rules.HasReplyLimits
             ? new Refusal(RefusalReason.Malformed, $"a limit of replies needs rules-version 4; {terms.Rules.ActivationHint}")
-            : base.Check(transaction, sender, terms);
+            : SocialState.CheckFiles(action.Files, terms) ?? base.Check(transaction, sender, terms);
+    }
 
     protected override ReceiptCode Execute(PostAction action, Transaction transaction, BlockEffects block)
     {
         var (state, author, id) = (block.State, transaction.Sender, transaction.Id);
-        var parent = action.ReplyTo is { } replyTo ? state.Post(replyTo) : null;
-        var quoted = action.Quote is { } quote ? state.Post(quote) : null;
-        if (action.ReplyTo is not null && parent is not { IsDeleted: false }) return SocialState.WhyGone(parent);
-        if (action.Quote is not null && quoted is not { IsDeleted: false }) return SocialState.WhyGone(quoted);
-        if (!action.Mentions.All(mention => state.IsRegistered(mention))) return ReceiptCode.PersonUnknown;
-        if (parent is not null && state.IsDeleted(parent.Author)) return ReceiptCode.PersonDeleted;
-        if (quoted is not null && state.IsDeleted(quoted.Author)) return ReceiptCode.PersonDeleted;
-        if ((parent?.Thread ?? action.ReplyTo) is { } thread && !state.MayReply(author, thread)) return ReceiptCode.RepliesLimited;
+        Hash256? parentId = action.ReplyTo is { } replyTo ? block.Resolve(replyTo) : null;
+        Hash256? quotedId = action.Quote is { } quote ? block.Resolve(quote) : null;
+        var parent = parentId is null ? null : state.Post(parentId.Value);
+        var quoted = quotedId is null ? null : state.Post(quotedId.Value);
+        if (parentId is not null && parent is not { IsDeleted: false }) return SocialState.WhyGone(parent);
+        if (quotedId is not null && quoted is not { IsDeleted: false }) return SocialState.WhyGone(quoted);
+
+        var thread = parent?.Thread ?? parentId;
+        var code = state.CheckMentions(action.Mentions, author);
+        if (code == ReceiptCode.Ok && parent is not null) code = state.CheckResponse(parent, author);
+        if (code == ReceiptCode.Ok && quoted is not null) code = state.CheckResponse(quoted, author);
+        if (code == ReceiptCode.Ok && thread is not null) code = state.CheckReply(author, thread.Value);
+        if (code != ReceiptCode.Ok) return code;
 
         var post = new PostRecord(
             author,
@@ -31,9 +40,9 @@ internal sealed class PostRule : ActionRule<PostAction>
             block.TimeMs,
             new Revision(action.Files, transaction.Nonce, block.Height),
             action.Mentions,
-            parent is null ? null : new PostLink(action.ReplyTo.GetValueOrDefault(), parent.Author),
-            parent?.Thread ?? action.ReplyTo,
-            quoted is null ? null : new PostLink(action.Quote.GetValueOrDefault(), quoted.Author));
+            parent is null ? null : new PostLink(parentId.GetValueOrDefault(), parent.Author),
+            thread,
+            quoted is null ? null : new PostLink(quotedId.GetValueOrDefault(), quoted.Author));
         state.Set(SocialKey.Post(id), post.ToBytes());
         if (post.ReplyTo is { } above) block.Emit(LedgerEventType.Replied, author, above.Author, id, new(above.Id, 0, 0));
         if (post.Quote is { } inside) block.Emit(LedgerEventType.Quoted, author, inside.Author, id, new(inside.Id, 0, 0));

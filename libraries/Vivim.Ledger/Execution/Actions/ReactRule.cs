@@ -23,11 +23,13 @@ internal sealed class ReactRule : ActionRule<ReactAction>
 
     protected override ReceiptCode Execute(ReactAction action, Transaction transaction, BlockEffects block)
     {
-        var (post, key) = (block.State.Post(action.Post), SocialKey.Reaction(action.Post, transaction.Sender));
+        var id = block.Resolve(action.Post);
+        var post = block.State.Post(id);
+        var key = SocialKey.Reaction(id, transaction.Sender);
         if (post is not { IsDeleted: false }) return SocialState.WhyGone(post);
-        if (block.State.IsDeleted(post.Author)) return ReceiptCode.PersonDeleted;
+        if (block.State.CheckResponse(post, transaction.Sender) is not ReceiptCode.Ok and var code) return code;
         if (block.State.Get(key) is not null) return ReceiptCode.AlreadyReacted;
-        var happened = block.Emit(LedgerEventType.Reacted, transaction.Sender, post.Author, transaction.Id, new(action.Post, 0, 0));
+        var happened = block.Emit(LedgerEventType.Reacted, transaction.Sender, post.Author, transaction.Id, new(id, 0, 0));
         block.State.Set(key, new ReactionRecord(post.Author, action.Emoji, happened.Cursor).ToBytes());
         return ReceiptCode.Ok;
     }

@@ -9,11 +9,12 @@ internal sealed class UnreactRule : ActionRule<UnreactAction>
 {
     protected override ReceiptCode Execute(UnreactAction action, Transaction transaction, BlockEffects block)
     {
-        var key = SocialKey.Reaction(action.Post, transaction.Sender);
+        var id = block.Resolve(action.Post);
+        var key = SocialKey.Reaction(id, transaction.Sender);
         if (block.State.Get(key) is not { } bytes) return ReceiptCode.NotReacted;
         block.State.Set(key, null);
         var author = ReactionRecord.FromBytes(bytes).Author;
-        block.Emit(LedgerEventType.Unreacted, transaction.Sender, author, transaction.Id, new(action.Post, 0, 0));
+        block.Emit(LedgerEventType.Unreacted, transaction.Sender, author, transaction.Id, new(id, 0, 0));
         return ReceiptCode.Ok;
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using ICU4N.Text;
+using Vivim.Protocol.Content;
 
 namespace Vivim.Cli.Commands.Syncing.Copying;
 
@@ -11,36 +12,6 @@ namespace Vivim.Cli.Commands.Syncing.Copying;
 internal sealed partial class CopyNames
 {
     private const int MaxWordsLength = 40;
-
-    private static readonly Dictionary<string, string> ExtensionsByType = new()
-    {
-        ["application/ogg"] = ".ogg",
-        ["application/pdf"] = ".pdf",
-        ["application/zip"] = ".zip",
-        ["audio/aac"] = ".aac",
-        ["audio/aiff"] = ".aiff",
-        ["audio/amr"] = ".amr",
-        ["audio/flac"] = ".flac",
-        ["audio/mp4"] = ".m4a",
-        ["audio/mpeg"] = ".mp3",
-        ["audio/wave"] = ".wav",
-        ["image/avif"] = ".avif",
-        ["image/bmp"] = ".bmp",
-        ["image/gif"] = ".gif",
-        ["image/heic"] = ".heic",
-        ["image/heif"] = ".heif",
-        ["image/jpeg"] = ".jpg",
-        ["image/png"] = ".png",
-        ["image/tiff"] = ".tiff",
-        ["image/webp"] = ".webp",
-        ["text/plain"] = ".txt",
-        ["video/3gpp"] = ".3gp",
-        ["video/avi"] = ".avi",
-        ["video/mp4"] = ".mp4",
-        ["video/quicktime"] = ".mov",
-        ["video/webm"] = ".webm",
-        ["video/x-matroska"] = ".mkv",
-    };
 
     /// <summary>The last number of each name that is taken.</summary>
     private readonly Dictionary<string, int> taken = [];
@@ -54,7 +25,7 @@ internal sealed partial class CopyNames
         var document = DocumentExtension().Match(file.Name);
         var extension = document.Success
             ? document.Value.ToLowerInvariant()
-            : ExtensionsByType.GetValueOrDefault(file.MediaType);
+            : MediaType.FindExtension(file.MediaType);
 
         // A file of an unknown type keeps its former extension as a word.
         var name = extension is null ? file.Name : AnyExtension().Replace(file.Name, "");

@@ -33,10 +33,10 @@ internal sealed class PublicCopier(VivimClient client, Did person, FileCopier fi
         });
         await names.LoadAsync([.. following, .. followers, .. friends], cancellationToken);
 
-        var profile = published.Profile is { } revision ? Copy(revision, "media/profile") : new CopiedVersion("", []);
-        var lines = (profile.Text ?? "").Split('\n', 2);
+        var profile = published.Profile is null ? null : Open(published.Profile, DocumentKind.Profile);
+        var pictures = published.Profile is null ? [] : CopyFiles(published.Profile, profile, "media/profile");
         return new CopiedPeople(
-            new CopiedProfile($"{person}", lines[0], lines.ElementAtOrDefault(1) ?? "", profile.Files),
+            new CopiedProfile($"{person}", profile?.Name ?? "", profile?.Text ?? "", pictures),
             following.ConvertAll(names.Describe),
             followers.ConvertAll(names.Describe),
             friends.ConvertAll(names.Describe));
@@ -61,28 +61,29 @@ internal sealed class PublicCopier(VivimClient client, Did person, FileCopier fi
         var record = post.Record;
         var time = AccountCopy.FormatTime(record.TimeMs);
         var start = $"media/{time[..10]}";
-        var latest = Copy(record.Latest, start);
+        var document = record.IsRepost ? null : Open(record.Latest, DocumentKind.Post);
+        var text = document is { Warning.Length: > 0 } ? $"CW: {document.Warning}\n\n{document.Text}".TrimEnd('\n') : document?.Text;
+        var attachments = CopyFiles(record.Latest, document, start);
         return new CopiedPost(
-            $"{post.Id}", time, latest.Text, latest.Files, record.ReplyTo?.Id.ToString(), record.Quote?.Id.ToString());
+            $"{post.Id}", time, record.IsRepost ? "" : text, attachments, record.ReplyTo?.Id.ToString(), record.Quote?.Id.ToString());
     }
 
-    private CopiedVersion Copy(Revision revision, string start)
+    private List<CopiedFile> CopyFiles(Revision revision, Document? document, string start)
     {
-        var document = Open(revision);
         var attachments = revision.Files.Attachments.Select((cid, number) =>
         {
             var caption = document?.Captions[number] ?? new Caption(MediaType.Unknown, "");
             return files.Copy(new CopiedFile($"{cid}", caption.MediaType, Name: "", caption.Alt), start);
         });
-        return new CopiedVersion(document?.Text, [.. attachments]);
+        return [.. attachments];
     }
 
     /// <summary>The chain takes any CID, so a revision may name a file that is no document.</summary>
-    private Document? Open(Revision revision)
+    private Document? Open(Revision revision, DocumentKind kind)
     {
         try
         {
-            return files.Read(revision.Files.Document, Document.MaxSize) is { } bytes ? revision.Open(bytes, person) : null;
+            return files.Read(revision.Files.Document, Document.MaxSize) is { } bytes ? revision.Open(bytes, person, kind) : null;
         }
         catch (MalformedException)
         {

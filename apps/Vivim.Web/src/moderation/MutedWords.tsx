@@ -37,7 +37,7 @@ export function MutedWords(): ReactNode {
         <div className="min-w-0 grow">
           <Field
             label="Word or phrase"
-            hint="It matches whole words, whatever their case and accents."
+            hint="It matches whole words, whatever their case. Accents and signs count."
             error={add.error ? describeError(add.error) : undefined}
           >
             <Input

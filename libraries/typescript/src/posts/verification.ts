@@ -42,7 +42,7 @@ export async function verifyPost(prover: Prover, post: FeedPost): Promise<PostVe
   ensure(areEqual(record.mentions.toSorted(), post.mentions.toSorted()), "the post mentions other people");
   ensure(!post.isRepost || couldBeRepost(post, record), "the post is no repost");
   const original = post.original && (await verifyOriginal(prover, post, post.original));
-  if (post.missing) return { state: "no-text" };
+  if (post.missing || post.isDeleted) return { state: "no-text" };
   await verifyContent(post, record);
   if (original?.state === "other-revision" || original?.state === "no-text") return original;
   return { state: isStale(prover.genesis, basis) ? "stale" : "verified", record, basis };

@@ -1,6 +1,7 @@
 // Re-reads the posts and people in sight, so that deletions, takedowns and edits show within seconds.
 // An element says what it shows by `data-post` or `data-person`.
-import { type DescMessage, equals, type MessageShape } from "@bufbuild/protobuf";
+import { type DescMessage, equals, type Message } from "@bufbuild/protobuf";
+import type { GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { isPostId } from "@vivim/client/internal/posts/verification.ts";
 import { isDid } from "@vivim/client/internal/protocol/did.ts";
 import { PersonProfileSchema } from "@vivim/client/protos/people_pb.js";
@@ -15,26 +16,19 @@ const MAX_ITEMS = 50;
 
 /** Updates the cached posts in sight. Returns whether one has been deleted or hidden. */
 export async function rereadPosts(): Promise<boolean> {
-  const ids = listInSight("post").filter(isPostId);
-  if (ids.length === 0) return false;
-  const askedMs = Date.now();
-  const { posts } = await social.batchGetPosts({ ids, minHeight: getMinHeight() });
-  const gone = ids.filter((id) => {
-    const post = posts.find((one) => one.id === id) ?? null;
-    return replace(["post", id], FeedPostSchema, post, askedMs) && (!post || post.isDeleted);
+  const changed = await reread("post", listInSight("post").filter(isPostId), FeedPostSchema, async (ids) => {
+    const { posts } = await social.batchGetPosts({ ids, minHeight: getMinHeight() });
+    return ids.map((id) => posts.find((one) => one.id === id) ?? null);
   });
-  return gone.length > 0;
+  return changed.some((post) => !post || post.isDeleted);
 }
 
 /** Updates the cached profiles in sight. Returns whether one has changed, as by a deletion or a takedown. */
 export async function rereadPeople(): Promise<boolean> {
-  const dids = listInSight("person").filter(isDid);
-  if (dids.length === 0) return false;
-  const askedMs = Date.now();
-  const { profiles } = await people.batchGetProfiles({ dids, minHeight: getMinHeight() });
-  const changed = profiles.filter((one) =>
-    replace(["profile", one.did], PersonProfileSchema, nameIfDeleted(one), askedMs),
-  );
+  const changed = await reread("profile", listInSight("person").filter(isDid), PersonProfileSchema, async (dids) => {
+    const { profiles } = await people.batchGetProfiles({ dids, minHeight: getMinHeight() });
+    return dids.map((did) => profiles.map(nameIfDeleted).find((one) => one.did === did));
+  });
   return changed.length > 0;
 }
 
@@ -48,16 +42,25 @@ function listInSight(kind: "post" | "person"): string[] {
   return [...new Set(near.map(({ id }) => id))].slice(0, MAX_ITEMS);
 }
 
-/** Returns whether it has changed the cache. An answer that was asked for later wins, and an equal one renders nothing. */
-function replace<T extends DescMessage>(
-  key: string[],
-  schema: T,
-  value: MessageShape<T> | null,
-  askedMs: number,
-): boolean {
-  const state = queryClient.getQueryState<MessageShape<T> | null>(key);
-  if (state?.data === undefined || state.fetchStatus !== "idle" || state.dataUpdatedAt >= askedMs) return false;
-  if (value && state.data ? equals(schema, value, state.data) : value === state.data) return false;
-  queryClient.setQueryData<unknown>(key, value);
-  return true;
+/** Caches what `read` gives for each id, unless that is undefined. Returns the values that have changed. */
+async function reread<T extends Message>(
+  name: string,
+  ids: string[],
+  schema: GenMessage<T>,
+  read: (ids: string[]) => Promise<(T | null | undefined)[]>,
+): Promise<(T | null)[]> {
+  if (ids.length === 0) return [];
+  const getState = (id: string) => queryClient.getQueryState<T | null>([name, id]);
+  const counts = ids.map((id) => getState(id)?.dataUpdateCount);
+  const values = await read(ids);
+  return ids.flatMap((id, index) => {
+    const [state, value] = [getState(id), values[index]];
+    if (value === undefined || state?.data === undefined) return [];
+    // Another read, as after the user's own action, may know more.
+    if (state.fetchStatus !== "idle" || state.dataUpdateCount !== counts[index]) return [];
+    // The cache cannot compare bytes, and would render every post again.
+    if (value && state.data ? equals<DescMessage>(schema, value, state.data) : value === state.data) return [];
+    queryClient.setQueryData<unknown>([name, id], value);
+    return [value];
+  });
 }

@@ -67,7 +67,7 @@ test("an edit asks in its form, and again if it has waited in the outbox @soak",
 });
 
 test("the edit of a message asks too, and an untouched name of a circle follows @soak", async ({ join }) => {
-  const page = await join("Cleo");
+  const page = await join("Cora Chorister");
   await page.goto("/chat");
   await createCircle(page, "Choir", []);
   await say(page, "Rehearsal on Monday");

@@ -108,7 +108,7 @@ public sealed class AgentsPart : INodePart
         offers.Require<ISocialReader>(),
         offers.Require<IPostIndex>(),
         offers.Require<IPostFileStore>(),
-        offers.Require<LinkCardFetcher>(),
+        offers.Require<ILinkCards>(),
         offers.Require<IMessaging>(),
         offers.Require<IMessenger>(),
         offers.Require<IFriendRequests>());

@@ -144,7 +144,8 @@ public sealed class SocialPart : INodePart
         var people = node.Offers.Add(new PeopleQueries(store, queries) { FindRequests = node.Offers.Find<IFriendRequests> });
         var preferences = node.Offers.Add(node.Own(StartPreferences(node, stores, store, settings, labelers)));
         node.Offers.Add(new PostAdmission(chain, stores, store));
-        node.Offers.Add(node.Own(new LinkCardFetcher(LinkCardSettings.From(node.Settings), clock, node.Measure("link-cards"))));
+        node.Offers.Add<ILinkCards>(
+            node.Own(new LinkCardFetcher(LinkCardSettings.From(node.Settings), clock, node.Measure("link-cards"))));
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add(new PersonLabels(store));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));

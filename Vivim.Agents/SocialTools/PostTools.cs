@@ -25,7 +25,7 @@ using static Vivim.Agents.SocialTools.ToolArguments;
 namespace Vivim.Agents.SocialTools;
 
 /// <summary>The tools that store files, and publish and delete posts.</summary>
-internal sealed class PostTools(IChain chain, ISocialReader social, IPostFileStore files, LinkCardFetcher cards, DurableSender sender)
+internal sealed class PostTools(IChain chain, ISocialReader social, IPostFileStore files, ILinkCards cards, DurableSender sender)
 {
     private const int MaxMentions = 16;
     private const string KeepMetadata = "keep_metadata";

@@ -19,7 +19,7 @@ internal sealed class SocialToolRegistry
     private readonly IChain chain;
 
     public SocialToolRegistry(
-        IChain chain, ISocialReader social, IPostFileStore files, LinkCardFetcher cards, IMessenger messenger, IFriendRequests friends,
+        IChain chain, ISocialReader social, IPostFileStore files, ILinkCards cards, IMessenger messenger, IFriendRequests friends,
         AgentStore store)
     {
         this.chain = chain;

@@ -11,7 +11,7 @@ internal sealed record SocialAccess(
     ISocialReader Reader,
     IPostIndex Posts,
     IPostFileStore Files,
-    LinkCardFetcher Cards,
+    ILinkCards Cards,
     IMessaging Messaging,
     IMessenger Messenger,
     IFriendRequests FriendRequests);

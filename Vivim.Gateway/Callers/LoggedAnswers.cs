@@ -32,6 +32,7 @@ internal sealed class LoggedAnswers(Offers offers) : Interceptor
         "/vivim.v1.Content/Publish",
         "/vivim.v1.Content/UploadChunk",
         "/vivim.v1.Content/VerifyDownload",
+        "/vivim.v1.Social/MakeLinkCard",
         "/vivim.v1.Sync/ApplyChanges",
         "/vivim.v1.Sync/Exchange",
         "/vivim.v1.Sync/ExchangeState",
@@ -50,7 +51,8 @@ internal sealed class LoggedAnswers(Offers offers) : Interceptor
     /// <summary>Whether a transaction may take a right or content away.</summary>
     public static bool MayProtect(TransactionEnvelope envelope) =>
         TransactionBody.Parser.ParseFrom(envelope.Body.Span).ActionCase is not (ActionCase.RegisterIdentity
-            or ActionCase.PaidRegistration or ActionCase.Post or ActionCase.Follow or ActionCase.React or ActionCase.Transfer);
+            or ActionCase.PaidRegistration or ActionCase.Post or ActionCase.Repost or ActionCase.Follow or ActionCase.React
+            or ActionCase.Transfer);
 
     public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)

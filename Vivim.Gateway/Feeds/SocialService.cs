@@ -20,7 +20,7 @@ namespace Vivim.Gateway.Feeds;
 /// <summary>Implements the gRPC service vivim.v1.Social. Vivim.Protocol/protos/vivim/v1/social.proto documents each call.</summary>
 internal sealed class SocialService(
     Offered<FeedQueries> feeds, Offered<PeopleQueries> people, Offered<Preferences> preferences, Offered<IChain> chain,
-    Offered<LinkCardFetcher> cards, IHostApplicationLifetime host)
+    Offered<ILinkCards> cards, IHostApplicationLifetime host)
     : Protocol.V1.Social.SocialBase
 {
     /// <summary>A post occupies at most about this much.</summary>

@@ -1,6 +1,5 @@
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
-using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Protocol.Content;
 
@@ -44,7 +43,7 @@ public sealed record Document(Did Author, ulong Nonce, Hash256 Salt, string Text
     /// <summary>The most characters of a profile's name.</summary>
     public const int MaxNameLength = 64;
 
-    internal const int MaxAltBytes = 1_500, MaxLanguageLength = 35, MaxMediaTypeBytes = 100;
+    internal const int MaxAltBytes = 1_500, MaxLanguageLength = 35, MaxMediaTypeBytes = 100, MaxMentions = 16;
 
     /// <summary>A content warning, behind which clients fold the rest, or empty.</summary>
     public string Warning { get; init; } = "";
@@ -113,8 +112,8 @@ public sealed record Document(Did Author, ulong Nonce, Hash256 Salt, string Text
             throw new MalformedException("a language is a tag such as en or pt-BR");
         if (Tags.Count > Hashtags.MaxCount || !Tags.All(Hashtags.Fits))
             throw new MalformedException($"there are at most {Hashtags.MaxCount} tags, each one word of at most {Hashtags.MaxBytes} bytes");
-        if (Mentions.Count > PostAction.MaxMentions)
-            throw new MalformedException($"a post has at most {PostAction.MaxMentions} mentions");
+        if (Mentions.Count > MaxMentions)
+            throw new MalformedException($"a post has at most {MaxMentions} mentions");
         if (Captions.Count > PostFiles.MaxAttachments)
             throw new MalformedException($"there are at most {PostFiles.MaxAttachments} attachments");
         foreach (var caption in Captions)

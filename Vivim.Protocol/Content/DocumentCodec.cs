@@ -1,7 +1,5 @@
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
-using Vivim.Protocol.State;
-using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Protocol.Content;
 
@@ -60,7 +58,7 @@ internal static class DocumentCodec
         var warning = reader.Text(MaxBytesPerCharacter * ContentWarning.MaxLength);
         var tags = new string[reader.Count(Hashtags.MaxCount, minimumSize: 2)];
         for (var i = 0; i < tags.Length; i++) tags[i] = reader.Text(Hashtags.MaxBytes);
-        var mentions = new Did[reader.Count(PostAction.MaxMentions, Hash256.Size)];
+        var mentions = new Did[reader.Count(Document.MaxMentions, Hash256.Size)];
         for (var i = 0; i < mentions.Length; i++) mentions[i] = reader.Person();
         return start with
         {

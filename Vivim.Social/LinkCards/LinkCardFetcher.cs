@@ -8,11 +8,17 @@ using Vivim.Protocol.Errors;
 
 namespace Vivim.Social.LinkCards;
 
-/// <summary>
-/// Fetches the card of a link for a post's author (docs/spec/social.md#link-cards). Anybody can name a URL, so the addresses,
-/// the size, the time and the number of fetches are bounded. Thread-safe.
-/// </summary>
-public sealed class LinkCardFetcher : IDisposable
+/// <summary>Gives a post's author the card of a link (docs/spec/social.md#link-cards). Thread-safe.</summary>
+public interface ILinkCards
+{
+    /// <summary>Returns the card of a page.</summary>
+    /// <param name="person">Whose fetches it counts among. The site is not told.</param>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT, or LINK_UNREADABLE for all that a client should post without.</exception>
+    Task<LinkCard> Get(string url, string person, CancellationToken cancellation);
+}
+
+/// <summary>Anybody can name a URL, so the addresses, the size, the time and the number of fetches are bounded.</summary>
+internal sealed class LinkCardFetcher : ILinkCards, IDisposable
 {
     private const int MaxRedirects = 5;
     private const int MaxPageBytes = 2 << 20;
@@ -34,7 +40,7 @@ public sealed class LinkCardFetcher : IDisposable
     private readonly PartitionedRateLimiter<string> rates = PartitionedRateLimiter.Create((string person) =>
         RateLimitPartition.GetFixedWindowLimiter(person, _ => new() { PermitLimit = FetchesPerMinute, Window = Window }));
 
-    internal LinkCardFetcher(LinkCardSettings settings, TimeProvider clock, ActivityMeter meter)
+    public LinkCardFetcher(LinkCardSettings settings, TimeProvider clock, ActivityMeter meter)
     {
         this.settings = settings;
         this.clock = clock;
@@ -44,9 +50,6 @@ public sealed class LinkCardFetcher : IDisposable
         http = new HttpMessageInvoker(handler);
     }
 
-    /// <summary>Returns the card of a page.</summary>
-    /// <param name="person">Whose fetches it counts among. The site is not told.</param>
-    /// <exception cref="CallRefusedException">INVALID_ARGUMENT, or LINK_UNREADABLE for all that a client should post without.</exception>
     public async Task<LinkCard> Get(string url, string person, CancellationToken cancellation)
     {
         if (!LinkCard.IsUrl(url) || !Uri.TryCreate(url, UriKind.Absolute, out var target))

@@ -40,7 +40,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("agents.7up.level = manual", "name is a letter")]
     [InlineData("agents.x.wakes-on = [mention, rain]", "allowed: reply, quote, mention")]
     [InlineData("agents.moderation.wakes-on = mention", "unless the behavior is custom")]
-    [InlineData("agents.x.display-name = \"a\\nb\"", "one line of at most 59")]
+    [InlineData("agents.x.display-name = \"a\\nb\"", "one line of at most 64")]
     public void A_wrong_definition_names_its_fault(string settings, string fault) =>
         Assert.Matches(
             fault, Assert.Throws<SettingsException>(() => new AgentsPart().CheckSettings(Read(settings))).Message);

@@ -149,6 +149,7 @@ public sealed class HostileNodeTests : IDisposable
         ["friend end"] = [Examples.Bob.Did.ToString()],
         ["friend show"] = [Examples.Bob.Did.ToString()],
         ["mute"] = [Examples.Bob.Did.ToString()],
+        ["follow-tag"] = ["cats"],
         ["mute-word"] = ["spoiler"],
         ["preferences list"] = [],
         ["preferences notify"] = ["reply", "off"],

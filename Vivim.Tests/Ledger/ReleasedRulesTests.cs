@@ -9,6 +9,7 @@ using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Transactions.Actions;
+using Vivim.Tests.Ledger.Golden;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Ledger;
@@ -32,7 +33,8 @@ public sealed class ReleasedRulesTests
         + "ClaimDomain AttestDomains LinkKey UnlinkKey";
 
     /// <summary>Fields of version 5 in released messages. A released node cannot decode them, so its rules must refuse them.</summary>
-    private static readonly string[] LaterFields = ["vivim.v1.TransactionBody.expiry_slot", "vivim.v1.DeviceEntry.end_ms"];
+    private static readonly string[] LaterFields =
+        ["vivim.v1.TransactionBody.expiry_slot", "vivim.v1.DeviceEntry.end_ms", "vivim.v1.EditPost.mentions"];
 
     [Fact]
     public void Version_1_is_as_released() => Assert.Equal(
@@ -145,7 +147,8 @@ public sealed class ReleasedRulesTests
     public void A_released_version_refuses_each_later_field(uint version)
     {
         var ann = new Identity(new TestChain(rulesVersion: version), "ann", "ann");
-        V1.TransactionBody[] bodies = [ann.Adding("phone"), ann.Adding("phone")];
+        var edit = new V1.EditPost { Post = ThreadStory.Publish(ann, "ann", new()), Files = ThreadStory.Files, Mentions = new() };
+        V1.TransactionBody[] bodies = [ann.Adding("phone"), ann.Adding("phone"), new() { EditPost = edit }];
         bodies[0].ExpirySlot = 1;
         bodies[1].AddDevice.Device.EndMs = 1;
 

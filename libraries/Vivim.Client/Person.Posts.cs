@@ -127,7 +127,7 @@ public sealed partial class Person
             draft = draft with { Card = null };
         }
 
-        var present = shown?.Mentions.Select(Did.Parse).ToList();
+        var present = shown is null ? null : Mentions.Find(string.Join(' ', shown.Mentions), needsSign: false);
         var dropped = Mentions.Find(earlierText, needsSign: false).Except(Mentions.Find(draft.Text, needsSign: false));
         draft = draft with { Mentions = draft.Mentions ?? present?.Except(dropped).ToList() };
         var wanted = draft.ToDocument(Did, nonce: 0).Mentions;

@@ -104,6 +104,7 @@ object? report = args switch
     ["scale"] => await ScaleBenchmark.Run(),
     ["load", "calls"] => await ComparisonBenchmark.Flood(),
     ["compare", .. { Length: <= 1 } packages] => await ComparisonBenchmark.Run(packages.FirstOrDefault()),
+    ["counts"] => await CountsBenchmark.Run(),
     ["pages"] => await PagesBenchmark.Run(),
     ["community", var graph, .. { Length: <= 1 } keep] => await CommunityBenchmark.Run(graph, keep.FirstOrDefault(), only: null),
     ["community", var graph, var keep, var people] when int.TryParse(people, out var count) && count > 0 =>
@@ -116,7 +117,7 @@ if (report is null)
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project tools/Vivim.Benchmarks -- [record FILE] "
         + "compare [BLUESKY-FOLDER]|scale|chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster|calls]|pages|"
+        + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster|calls]|pages|counts|"
         + "checksums|gossip|mcp|messages [direct|stored|receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "moderation TEXTS-FOLDER [HARMLESS-FILE...]|train TEXTS-FOLDER OUTPUT-FILE [MODEL-FOLDER]|"
         + "ageing MINUTES CSV-FILE [leaks]|"

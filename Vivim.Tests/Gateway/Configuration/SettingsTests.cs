@@ -20,6 +20,7 @@ using Vivim.Gateway.Node;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
+using Vivim.Social.LinkCards;
 using Vivim.Social.Messaging;
 using Vivim.Social.Replicas;
 using Vivim.Social.Residents;
@@ -47,6 +48,7 @@ public sealed class SettingsTests : IDisposable
         ["genesis.voting-power"] = "stake",
         ["genesis.engine"] = "work",
         ["mining.min-peers"] = "2",
+        ["testing.link-card-ports"] = "8000",
         ["mining.reward-key"] = $"{Examples.Bob.KeyDid}",
         ["genesis.parameters"] = "maxEvidenceAge=40",
         ["domains.resolvers"] = "127.0.0.1:5353",
@@ -480,7 +482,8 @@ public sealed class SettingsTests : IDisposable
             + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))
             + Describe(ReplicaSettings.From(reader)) + Describe(DiskReserve.ReadMinFreeBytes(reader))
             + Describe(ChatSettings.From(reader)) + Describe(GovernanceSettings.From(reader)) + Describe(TrustSettings.From(reader))
-            + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
+            + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader))
+            + Describe(LinkCardSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>
             value.GetType().Name + "(" + string.Join(", ", value.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)

@@ -10,7 +10,7 @@ namespace Vivim.Tests.Ledger.Golden;
 /// <summary>Makes the golden chains of the social actions of version 4, and checks each outcome on the way.</summary>
 internal static class ThreadStory
 {
-    private static readonly PostCids Files = new PostFiles(Cid.Of(CidCodec.Raw, "text"u8), []).ToMessage();
+    public static readonly PostCids Files = new PostFiles(Cid.Of(CidCodec.Raw, "text"u8), []).ToMessage();
 
     public static TestChain MakeThreads()
     {

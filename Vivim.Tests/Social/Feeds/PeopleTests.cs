@@ -95,7 +95,7 @@ public sealed class PeopleTests : IDisposable
     [Fact]
     public async Task A_name_is_cut_and_a_stolen_document_gives_none()
     {
-        var files = chain.Files(Ann, string.Concat(Enumerable.Repeat("🐝", 100)) + "\none\ntwo");
+        var files = chain.EarlyFiles(Ann, string.Concat(Enumerable.Repeat("🐝", 100)) + "\none\ntwo");
         chain.Send(Ann, new() { SetProfile = new() { Files = files } });
         chain.Send(Bob, new() { SetProfile = new() { Files = files } });
         await node.CatchUp();

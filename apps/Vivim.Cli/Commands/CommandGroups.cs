@@ -63,17 +63,7 @@ internal static class CommandGroups
             ChatCommands.Build(runner),
         ]),
         BuildForSync(runner),
-        new("Find and follow people",
-        [
-            PeopleCommand.Build(runner),
-            GraphCommands.Follow(runner),
-            GraphCommands.Unfollow(runner),
-            PreferenceCommands.FollowTag(runner),
-            GraphCommands.Followers(runner),
-            GraphCommands.Following(runner),
-            FriendCommands.Build(runner),
-            ReputationCommands.Build(runner),
-        ]),
+        BuildForPeople(runner),
         new("Show who you are", [DomainCommands.Build(runner), LinkCommands.Build(runner)]),
         new("Choose what you see",
         [
@@ -88,6 +78,18 @@ internal static class CommandGroups
         new("Let devices and programs act for you",
             [DeviceCommands.Build(runner), McpCommands.Build(runner), TokenCommand.Build(runner)]),
     ];
+
+    private static CommandGroup BuildForPeople(CommandRunner runner) => new("Find and follow people",
+    [
+        PeopleCommand.Build(runner),
+        GraphCommands.Follow(runner),
+        GraphCommands.Unfollow(runner),
+        PreferenceCommands.FollowTag(runner),
+        GraphCommands.Followers(runner),
+        GraphCommands.Following(runner),
+        FriendCommands.Build(runner),
+        ReputationCommands.Build(runner),
+    ]);
 
     private static CommandGroup BuildForSync(CommandRunner runner) => new("Keep things on all your devices",
     [

@@ -27,8 +27,8 @@ internal static class ActionMutants
         Change("equal-key-undoes", "a key undoes its own operation", Keys, "rank >= first.SignerRank", "rank > first.SignerRank"),
         Skip("follows-undone", "an undone operation can be followed", Keys, "previous.UndoneBy > 0"),
         Change("devices-outlast-undo", "a thief's device stays", Keys, "state.Set(StateKey.Devices(identity), null);", ""),
-        Skip("mentions-nobody", "a post mentions anybody", "Actions/PostRule",
-            "!action.Mentions.All(mention => state.IsRegistered(mention))"),
+        Skip("mentions-nobody", "a post mentions anybody", "Actions/SocialState",
+            "!mentions.All(mention => state.IsRegistered(mention))"),
         Change(
             "quotes-deleted", "a post quotes a deleted post", "Actions/PostRule", "quoted is not { IsDeleted: false }", "quoted is null"),
         Skip("edits-any-post", "anybody edits a post", "Actions/EditPostRule", "post.Author != transaction.Sender"),

@@ -55,8 +55,11 @@ test("pasted text is published and found as it was meant, and an empty post is r
   await page.keyboard.press("Escape");
 
   await post.getByRole("link", { name: "#ラーメン" }).click();
+  await expect(page.getByRole("heading", { name: "#ラーメン" })).toBeVisible();
+  await expectVerified(post);
+  await page.getByRole("link", { name: "Search within" }).click();
   const search = page.getByRole("main", { name: "Search" }).getByRole("searchbox");
-  await expect(search).toHaveValue("#ラーメン");
+  await expect(search).toHaveValue("#ラーメン ");
   await expectVerified(post);
   await search.fill(`\`${stored?.id.toUpperCase()}\`.`);
   await expect(page.getByRole("blockquote")).toContainText("Noodles");

@@ -44,7 +44,9 @@ test("videos and a GIF get the command line's bytes, and a video loads only when
   await expectVerified(post);
   const attachments = await readAttachments(page, await readDid(page));
   expect(attachments).toHaveLength(4);
-  expect(attachments).toEqual(await readAttachments(page, filmer));
+  // The command line does not measure a WebM video.
+  const expected = (await readAttachments(page, filmer)).map((file) => ({ ...file, width: 32, height: 32 }));
+  expect(attachments).toEqual(expected);
 
   await expect(post.locator("img")).toHaveJSProperty("naturalWidth", 32);
   const frames = await page.evaluate(async (url) => {

@@ -23,7 +23,6 @@ import { Dialog, DialogFooter } from "../ui/dialog.tsx";
 import { Field } from "../ui/field.tsx";
 import { Input } from "../ui/input.tsx";
 import { Textarea } from "../ui/textarea.tsx";
-import { useProfileLanguage } from "./profile-language.ts";
 
 type ProfileDraft = { name: string; about: string; pictures: DraftPicture[] };
 
@@ -52,9 +51,8 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
     onSuccess: (stored) => update({ pictures: [stored] }),
     scope: { id: DRAFT_KEY },
   });
-  const language = useProfileLanguage(profile.did);
   const save = useAct({
-    mutationFn: (saved: ProfileDraft) => saveProfile(saved, profile, language),
+    mutationFn: (saved: ProfileDraft) => saveProfile(saved, profile),
     onSuccess: finish,
   });
 
@@ -116,7 +114,7 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
   );
 }
 
-async function saveProfile(draft: ProfileDraft, replaced: PersonProfile, language: string): Promise<void> {
+async function saveProfile(draft: ProfileDraft, replaced: PersonProfile): Promise<void> {
   const name = cleanName(draft.name);
   if (!name) throw new Error("Enter a name.");
   if ([...name].length > MAX_NAME_LENGTH) throw new Error(`A name can have at most ${MAX_NAME_LENGTH} characters.`);
@@ -127,7 +125,7 @@ async function saveProfile(draft: ProfileDraft, replaced: PersonProfile, languag
   await enqueue(
     "Update your profile",
     { case: "setProfile", value: {} },
-    { name, text, language, isAgent: replaced.isAgent, attachments },
+    { name, text, language: replaced.language, isAgent: replaced.isAgent, attachments },
     nameProfileRevision(replaced),
   );
 }

@@ -19,7 +19,9 @@ public static class PublicNetwork
 
     private static readonly IPNetwork GlobalUnicast = IPNetwork.Parse("2000::/3");
 
-    /// <summary>Whether an address is one of the Internet. Teredo and 6to4 count as private, because they can wrap any IPv4 address.</summary>
+    /// <summary>
+    /// Whether an address is one of the Internet. Teredo and 6to4 count as private, because they can wrap any IPv4 address.
+    /// </summary>
     public static bool Contains(IPAddress address)
     {
         if (address.IsIPv4MappedToIPv6) address = address.MapToIPv4();

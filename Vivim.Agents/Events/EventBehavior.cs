@@ -72,7 +72,7 @@ internal sealed class EventBehavior(AgentDefinition definition, AgentContext own
         Relation = relation,
         Id = post.Id,
         Author = post.Author,
-        Text = string.Join('\n', post.Attachments.Select(file => file.Alt).Prepend(post.Text)).Trim(),
+        Text = string.Join('\n', [post.ContentWarning, post.Text, .. post.Attachments.Select(file => file.Alt)]).Trim(),
     };
 
     /// <summary>A task's id names the cause and not its cursor, so following twice wakes the agent once.</summary>

@@ -36,7 +36,8 @@ public static partial class SocialJson
         new { Posts = page.Posts.Select(Describe), Next = page.NextPageToken.OrNull() };
 
     /// <summary>A repost comes as its original, with who has passed it on. So a model replies to the right post.</summary>
-    internal static object Describe(FeedPost post) => post.Original is { } original ? Describe(original, post) : Describe(post, repost: null);
+    internal static object Describe(FeedPost post) =>
+        post.Original is { } original ? Describe(original, post) : Describe(post, repost: null);
 
     internal static object Describe(PersonProfile person) =>
         new { person.Did, Name = person.Name.OrNull(), IsAgent = person.IsAgent.OrNull() };

@@ -17,7 +17,10 @@ internal static class SharedText
         return line.LengthInTextElements <= maxLength ? line.String : $"{line.SubstringByTextElements(0, maxLength - 1)}…";
     }
 
-    /// <summary>Returns a person's clean name, or the DID if there is none. Other sites have no badge, so an agent's name says what it is.</summary>
+    /// <summary>
+    /// Returns a person's clean name, or the DID if there is none. Other sites have no badge, so an agent's name says what
+    /// it is.
+    /// </summary>
     public static string NameOf(string name, string did, bool isAgent) =>
         ProfileView.Label(Clean(name) is { Length: > 0 } clean ? clean : did, isAgent);
 

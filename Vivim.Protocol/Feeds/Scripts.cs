@@ -25,7 +25,8 @@ public static class Scripts
 
     /// <summary>Whether a character is a letter, a digit, or a mark that belongs to one.</summary>
     public static bool IsPartOfWord(Rune rune) =>
-        Rune.IsLetterOrDigit(rune) || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
+        Rune.IsLetterOrDigit(rune)
+        || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
 
     /// <summary>Thai, Lao, Tibetan, Myanmar, Khmer, kana, Han and Hangul. Korean has spaces, but joins particles to its words.</summary>
     public static bool IsUnspaced(Rune rune) => rune.Value
@@ -40,7 +41,10 @@ public static class Scripts
         _ => rune.IsBmp && OtherEmoji.Contains((char)rune.Value),
     };
 
-    /// <summary>Whether a mark is one that most texts leave out: a point of Hebrew, a vowel of Arabic or Syriac, or the stretching stroke.</summary>
+    /// <summary>
+    /// Whether a mark is one that most texts leave out: a point of Hebrew, a vowel of Arabic or Syriac, or the stretching
+    /// stroke.
+    /// </summary>
     public static bool IsOptionalPoint(char mark) => mark
         is (>= '\u0591' and <= '\u05BD') or (>= '\u05BF' and <= '\u05C7')
         or (>= '\u0610' and <= '\u061A') or '\u0640' or (>= '\u064B' and <= '\u065F') or '\u0670'

@@ -79,6 +79,7 @@ public static class FeedMessages
         Name = view.Name,
         About = view.About,
         IsAgent = view.IsAgent,
+        Language = view.Document?.Language ?? "",
         Picture = view is { Document: not null, Revision.Files.Attachments: [var picture, ..] } ? $"{picture}" : "",
         PictureMediaType = view.Document?.Captions is [var caption, ..] ? caption.MediaType : "",
         IsMissing = view is { Revision: not null, Document: null },

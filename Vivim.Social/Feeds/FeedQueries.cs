@@ -98,7 +98,9 @@ public sealed class FeedQueries
     public async Task<HashSet<Did>> ListBlocked(string caller, Did person, CancellationToken cancellation) =>
         [.. await store.Read(caller, feeds => BlockTable.ListBlocked(feeds, person), cancellation)];
 
-    /// <summary>Takes deleted and blocked accounts out of the state's counts of some persons' follows. It waits for no projection.</summary>
+    /// <summary>
+    /// Takes deleted and blocked accounts out of the state's counts of some persons' follows. It waits for no projection.
+    /// </summary>
     /// <param name="caller">Whose turn the read takes.</param>
     public async Task<List<FollowCounts>> CountShownFollows(
         string caller, IReadOnlyList<Did> persons, IReadOnlyList<FollowCounts> counts, CancellationToken cancellation)

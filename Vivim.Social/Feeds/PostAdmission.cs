@@ -72,7 +72,12 @@ public sealed class PostAdmission
     private CallRefusedException? FindFault(Transaction transaction)
     {
         var cid = Publisher.FindFiles(transaction)!.Document;
-        if (stores.Files.ReadInline(cid) is { } bytes) return Cid.Of(CidCodec.Raw, bytes) == cid ? Publisher.FindFault(transaction, bytes) : null;
+        if (stores.Files.ReadInline(cid) is { } bytes)
+        {
+            // A damaged copy is no fault of the author's.
+            return Cid.Of(CidCodec.Raw, bytes) == cid ? Publisher.FindFault(transaction, bytes) : null;
+        }
+
         return stores.Files.Find(cid) is { Size: > Document.MaxSize } large ? Publisher.RefuseSize(large.Size) : null;
     }
 

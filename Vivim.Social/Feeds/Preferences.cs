@@ -75,9 +75,11 @@ public sealed class Preferences : IDisposable
         {
             // A write that has failed for its caller may still have been committed.
             Cache?.Invalidate($"{person}");
+            if (preference.Kind == PreferenceKind.Block) Blocks?.Invalidate($"{person}");
             if (Notices is not null) await Notices.Tell($"{person}", preference.Kind);
         }
 
+        // The loop copies a block in any case. This copy is for the caller, whose next read must show it.
         if (preference.Kind == PreferenceKind.Block && Blocks is not null) await Blocks.Copy(person, cancellation);
 
         // This node's copy then holds the change, even if the database goes away before the next page.

@@ -22,6 +22,9 @@ internal sealed class PrivateBlocks(ContentStores stores, FeedStore store) : IDi
     /// <summary>One copy runs at a time, or an earlier read could be written after a later one.</summary>
     private readonly SemaphoreSlim turn = new(1);
 
+    /// <summary>The loop's wait for a change, which outlasts a round without one.</summary>
+    private Task? news;
+
     public Loop Loop => new("private-blocks", async step =>
     {
         var reset = store.NextReset;
@@ -29,12 +32,13 @@ internal sealed class PrivateBlocks(ContentStores stores, FeedStore store) : IDi
         var due = Task.WhenAny(reset, Task.Delay(RefreshInterval, stores.Clock, step.Cancellation));
         while (!due.IsCompleted)
         {
-            await step.Idle(Task.WhenAny(due, changed.Reader.WaitToReadAsync(step.Cancellation).AsTask()));
+            if (news is not { IsCompleted: false }) news = changed.Reader.WaitToReadAsync().AsTask();
+            await step.Idle(Task.WhenAny(due, news));
             while (changed.Reader.TryRead(out var person)) await Copy(person, step.Cancellation);
         }
     });
 
-    /// <summary>Has the loop copy the blocks of a person, which another member has changed.</summary>
+    /// <summary>Has the loop copy the blocks of a person, which have changed.</summary>
     public void Invalidate(string owner)
     {
         if (Did.TryParse(owner, out var person)) changed.Writer.TryWrite(person);

@@ -100,7 +100,10 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
     public Task<byte[]?> FindDocument(Cid file, CancellationToken cancellation) =>
         LookUp(feeds => TextTables.Find(feeds, file.Digest), fallback: null, cancellation);
 
-    /// <summary>For those of some posts that only their documents show to be reposts, the originals. None if the database cannot tell.</summary>
+    /// <summary>
+    /// For those of some posts that only their documents show to be reposts, the originals. None if the database cannot
+    /// tell.
+    /// </summary>
     public Task<Dictionary<Hash256, Hash256>> FindEarlyReposts(IReadOnlyCollection<Hash256> ids, CancellationToken cancellation) =>
         LookUp(feeds => PostTables.FindEarlyReposts(feeds, ids), fallback: [], cancellation);
 

@@ -14,8 +14,10 @@ internal readonly record struct BlockPair(Did Blocker, Did Blocked);
 /// </summary>
 internal static class BlockTable
 {
-    internal const string Schema =
-        "CREATE TABLE block (blocker INTEGER, blocked INTEGER, is_public INTEGER, PRIMARY KEY (blocker, blocked, is_public)) WITHOUT ROWID;";
+    internal const string Schema = """
+        CREATE TABLE block (
+          blocker INTEGER, blocked INTEGER, is_public INTEGER, PRIMARY KEY (blocker, blocked, is_public)) WITHOUT ROWID;
+        """;
 
     /// <summary>A condition on two expressions with the numbers of persons.</summary>
     public static string Blocks(string blocker, string blocked) =>

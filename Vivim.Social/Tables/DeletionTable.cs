@@ -52,12 +52,16 @@ internal static class DeletionTable
     public static bool Contains(FeedConnection feeds, Did person) =>
         feeds.Query("SELECT 1 FROM deletion WHERE person = $0", _ => 1, feeds.Find(person.Identifier)).Count > 0;
 
-    /// <summary>Counts a person's follows from and of deleted accounts, and those that a private block has ended, which the state still counts.</summary>
+    /// <summary>
+    /// Counts a person's follows from and of deleted accounts, and those that a private block has ended, which the state
+    /// still counts.
+    /// </summary>
     public static FollowCounts CountFollows(FeedConnection feeds, Did person) => feeds.Query(
         $"""
         SELECT (SELECT count(*) FROM (SELECT person FROM deletion UNION SELECT blocked FROM block WHERE blocker = $0)
             CROSS JOIN follow ON follower = person AND followee = $0) AS followers,
-          (SELECT count(*) FROM follow WHERE follower = $0 AND (followee IN {Persons} OR {BlockTable.Blocks("followee", "$0")})) AS following
+          (SELECT count(*) FROM follow WHERE follower = $0
+            AND (followee IN {Persons} OR {BlockTable.Blocks("followee", "$0")})) AS following
         """,
         row => new FollowCounts((uint)row.GetInt64("followers"), (uint)row.GetInt64("following")),
         feeds.Find(person.Identifier))[0];

@@ -45,7 +45,10 @@ internal sealed partial class FeedReader
     {
         FeedKind.Home => Home(feeds.Find(feed.Subject), range),
         FeedKind.Profile => Select(
-            "post p WHERE p.author = $5 AND NOT p.is_deleted AND NOT ($9 AND p.is_repost)", range, feeds.Find(feed.Subject), feed.OmitsReposts),
+            "post p WHERE p.author = $5 AND NOT p.is_deleted AND NOT ($9 AND p.is_repost)",
+            range,
+            feeds.Find(feed.Subject),
+            feed.OmitsReposts),
         FeedKind.Thread => Select("post p WHERE p.thread = $5", range, feeds.Find(feed.Subject), condition: PostIsOpened),
         FeedKind.Search or FeedKind.Tag => Search(feed, range),
         _ => Select("post p WHERE NOT p.is_deleted", range, subject: 0),

@@ -92,7 +92,8 @@ internal sealed class ResponseCounter(FeedConnection feeds, FilterValues filter)
         GROUP BY r.post, r.kind, r.emoji
         """;
 
-    private static string ListRows(IEnumerable<StoredView> views) => JsonSerializer.Serialize(views.Select(stored => stored.Row).Distinct());
+    private static string ListRows(IEnumerable<StoredView> views) =>
+        JsonSerializer.Serialize(views.Select(stored => stored.Row).Distinct());
 
     private static Tally ReadTally(SqliteDataReader row) =>
         new(row.GetInt64("post"), (ResponseKind)row.GetInt32("kind"), row.GetString("emoji"), row.GetInt32("total"));

@@ -29,7 +29,8 @@ internal static class ResponseTables
         CREATE INDEX response_with_other ON response (post, other) WHERE other > 0;
         CREATE TABLE tally (post INTEGER, kind INTEGER, emoji TEXT, total INTEGER NOT NULL, PRIMARY KEY (post, kind, emoji)) WITHOUT ROWID;
         CREATE TRIGGER response_added AFTER INSERT ON response BEGIN
-          INSERT INTO tally (post, kind, emoji, total) VALUES (new.post, new.kind, new.emoji, 1) ON CONFLICT DO UPDATE SET total = total + 1;
+          INSERT INTO tally (post, kind, emoji, total) VALUES (new.post, new.kind, new.emoji, 1)
+          ON CONFLICT DO UPDATE SET total = total + 1;
         END;
         CREATE TRIGGER response_removed AFTER DELETE ON response BEGIN
           UPDATE tally SET total = total - 1 WHERE post = old.post AND kind = old.kind AND emoji = old.emoji;

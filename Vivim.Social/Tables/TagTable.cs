@@ -16,7 +16,10 @@ internal static class TagTable
 
     public static void Add(FeedConnection feeds, long cursor, Document document)
     {
-        foreach (var tag in document.Tags) feeds.Execute("INSERT OR IGNORE INTO post_tag (tag, cursor) VALUES ($0, $1)", KeyOf(tag), cursor);
+        foreach (var tag in document.Tags)
+        {
+            feeds.Execute("INSERT OR IGNORE INTO post_tag (tag, cursor) VALUES ($0, $1)", KeyOf(tag), cursor);
+        }
     }
 
     public static void Remove(FeedConnection feeds, long cursor) => feeds.Execute("DELETE FROM post_tag WHERE cursor = $0", cursor);

@@ -68,8 +68,8 @@ public sealed class PostMeaningTests(PostMeaningTests.Town town) : IClassFixture
         var repost = (await bob.SubmitAsync(nonce => EarlyDocument.Write(bob.Did, nonce, ""), quote: original)).TransactionId;
         Assert.Equal("Who has a ladder?", (await town.FindAsync(repost)).Original.Text);
 
-        var reaction = new V1.TransactionBody { React = new() { Post = ByteString.CopyFrom(Convert.FromHexString(repost)), Emoji = "👍" } };
-        var refusal = await Assert.ThrowsAsync<VivimException>(() => bob.ExecuteAsync(reaction));
+        var reaction = new V1.React { Post = ByteString.CopyFrom(Convert.FromHexString(repost)), Emoji = "👍" };
+        var refusal = await Assert.ThrowsAsync<VivimException>(() => bob.ExecuteAsync(new() { React = reaction }));
         await bob.PostAsync("I have one", "--reply-to", repost);
         await bob.RunAsync("react", repost);
         await ann.RunAsync("repost", repost);
@@ -120,7 +120,8 @@ public sealed class PostMeaningTests(PostMeaningTests.Town town) : IClassFixture
         async Task AssertVisitorSeesAsync(uint replies, int followers)
         {
             var listed = await town.Client.ListFollowersAsync(ann.Did);
-            Assert.Equal((replies, followers, (uint)followers), ((await town.FindAsync(post)).Replies, listed.Followers.Count, listed.Total));
+            Assert.Equal(replies, (await town.FindAsync(post)).Replies);
+            Assert.Equal((followers, (uint)followers), (listed.Followers.Count, listed.Total));
         }
     }
 
@@ -162,7 +163,9 @@ public sealed class PostMeaningTests(PostMeaningTests.Town town) : IClassFixture
         {
             Site = await LinkedSite.StartAsync();
             Gateway = await InnerGateway.StartAsync(
-                folder.PathOf("data"), [], ("feeds.link-cards", "true"), ("testing.link-card-ports", $"{Site.Port}"), ("feeds.patience", "10s"));
+                folder.PathOf("data"),
+                [],
+                ("feeds.link-cards", "true"), ("testing.link-card-ports", $"{Site.Port}"), ("feeds.patience", "10s"));
             Client = VivimClient.Connect(Gateway.Grpc);
         }
 

@@ -10,7 +10,8 @@ namespace Vivim.Tests.Protocol;
 /// <summary>Documents, hashtags and muted words, by the vectors that the TypeScript library passes too.</summary>
 public sealed class DocumentTests
 {
-    private static readonly JsonElement Vectors = JsonElement.Parse(File.ReadAllText(Repository.PathOf("docs/spec/vectors/documents.json")));
+    private static readonly JsonElement Vectors =
+        JsonElement.Parse(File.ReadAllText(Repository.PathOf("docs/spec/vectors/documents.json")));
 
     [Fact]
     public void Both_formats_give_the_fields_of_the_vectors() => Assert.All(Vectors.GetProperty("documents").EnumerateArray(), vector =>
@@ -43,7 +44,7 @@ public sealed class DocumentTests
         vector => Assert.Equal(ListTexts(vector, "tags"), Hashtags.Find($"{vector.GetProperty("text")}")));
 
     [Fact]
-    public void Muted_words_hide_and_spare_what_the_vectors_say() => Assert.All(Vectors.GetProperty("mutedWords").EnumerateArray(), vector =>
+    public void Muted_words_hide_what_the_vectors_say() => Assert.All(Vectors.GetProperty("mutedWords").EnumerateArray(), vector =>
     {
         var muted = new MutedWords([$"{vector.GetProperty("muted")}"]);
         var hides = ListTexts(vector, "hides");
@@ -124,5 +125,6 @@ public sealed class DocumentTests
         Assert.Equal(caption, PixelSize.AddTo(caption, new MemoryStream(bytes[..9])));
     }
 
-    private static List<string> ListTexts(JsonElement vector, string name) => [.. vector.GetProperty(name).EnumerateArray().Select(one => $"{one}")];
+    private static List<string> ListTexts(JsonElement vector, string name) =>
+        [.. vector.GetProperty(name).EnumerateArray().Select(one => $"{one}")];
 }

@@ -79,7 +79,8 @@ public sealed partial class Person
 
         draft = draft with { Mentions = [.. mentions ?? [], .. draft.Mentions ?? []] };
         draft = await AddCardAsync(draft, cancellationToken).ConfigureAwait(false);
-        return await RespondAsync([replyTo, quote], posts => PublishPostAsync(draft, posts[0], posts[1], cancellationToken), cancellationToken)
+        return await RespondAsync(
+                [replyTo, quote], posts => PublishPostAsync(draft, posts[0], posts[1], cancellationToken), cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -113,7 +114,7 @@ public sealed partial class Person
     /// Replaces all that an own post says: start from <see cref="ReadDraftAsync"/> to keep some of it.
     /// Nodes no longer serve the earlier text, nor the files that it leaves out. Before rules-version 5, the mentions stay.
     /// </summary>
-    /// <exception cref="MalformedException">The draft breaks a limit of <see cref="Document"/>, or leaves the post with nothing.</exception>
+    /// <exception cref="MalformedException">The draft breaks a limit of <see cref="Document"/>, or says nothing.</exception>
     public async Task<V1.TransactionReceipt> EditAsync(Hash256 post, Draft draft, CancellationToken cancellationToken = default)
     {
         var shown = await client.Feeds(key).FindAsync(post, cancellationToken).ConfigureAwait(false);

@@ -42,7 +42,9 @@ public sealed partial class Person
     /// <summary>Takes back the reaction to a post.</summary>
     public Task<V1.TransactionReceipt> UnreactAsync(Hash256 post, CancellationToken cancellationToken = default) =>
         RespondAsync(
-            [post], posts => ExecuteNextAsync(Did, new() { Unreact = new() { Post = BytesOf(posts[0]) } }, cancellationToken), cancellationToken);
+            [post],
+            posts => ExecuteNextAsync(Did, new() { Unreact = new() { Post = BytesOf(posts[0]) } }, cancellationToken),
+            cancellationToken);
 
     /// <summary>
     /// Anchors a batch. The receipt's transaction id is the anchor's id. Keep the batch, because each proof needs all of it.

@@ -39,7 +39,8 @@ internal static class CountsBenchmark
         var withoutResponses = await Time(ReadPage);
         await ForEach(Fans, fan => Respond(persons[fan], fan, posts));
         var popular = await Time(ReadPage);
-        var afterEachReaction = await Time(ReadPage, before: read => read % 2 == 0 ? author.ReactAsync(posts[0], "❤") : author.UnreactAsync(posts[0]));
+        var afterEachReaction = await Time(
+            ReadPage, before: read => read % 2 == 0 ? author.ReactAsync(posts[0], "❤") : author.UnreactAsync(posts[0]));
         var tagFeed = await Time(() => reader.ListAsync(FeedKind.Tag, "reply", pageSize: Posts));
         var searchByAuthor = await Time(() => reader.ListAsync(FeedKind.Search, $"#popular word9 from:{author.Did}"));
         await reader.PreferAsync(PreferenceKind.Mute, $"{persons[0].Did}", "on");

@@ -51,7 +51,7 @@ internal static class EmbeddedProse
         $"{Excerpt(post.Text("authorName") ?? post.Text("author"))}: {DescribeText(post)}";
 
     private static string DescribeText(JsonElement post) =>
-        post.Find("warnings") is { } warnings ? $"(behind a warning: {Flatten(warnings)})"
+        (post.Find("warnings") ?? post.Find("warning")) is { } warnings ? $"(behind a warning: {Flatten(warnings)})"
         : Excerpt(post.Text("text") ?? (post.Find("deleted") is null ? "(no text)" : "(deleted)"));
 
     private static string DescribeNotification(JsonElement notification)

@@ -117,8 +117,9 @@ export function createText(tag, className, text) {
 }
 
 /** Creates a person's name. One without a visible character counts as none. */
-export function createName(tag, name = "") {
-  return createText(tag, "name", /[^\s\p{Default_Ignorable_Code_Point}]/u.test(name) ? name : "Unnamed");
+export function createName(tag, name = "", isAgent = false) {
+  const shown = /[^\s\p{Default_Ignorable_Code_Point}]/u.test(name) ? name : "Unnamed";
+  return createText(tag, "name", isAgent ? `${shown} [AI]` : shown);
 }
 
 /** Creates the start of a DID, which tells apart people of the same name. */

@@ -112,7 +112,8 @@ public sealed class CounterTests : IDisposable
     {
         if (chain.Send(by, body) is not { Code: ReceiptCode.Ok } receipt) return;
         var text = body.Post is { } post ? Cid.Parse(post.Files.Document).Digest : default;
-        responses.AddRange(made.Select(one => one with { By = by, Source = body.React is null ? receipt.TransactionId : null, Text = text }));
+        Hash256? source = body.React is null ? receipt.TransactionId : null;
+        responses.AddRange(made.Select(one => one with { By = by, Source = source, Text = text }));
     }
 
     private async Task HideOrShow()
@@ -168,7 +169,8 @@ public sealed class CounterTests : IDisposable
 
     private async Task Compare(Person reader, Did[] muted, Did? blocked)
     {
-        List<Preference> preferences = [.. muted.Select(did => new Preference { Kind = PreferenceKind.Mute, Name = $"{did}", Value = "on" })];
+        List<Preference> preferences =
+            [.. muted.Select(did => new Preference { Kind = PreferenceKind.Mute, Name = $"{did}", Value = "on" })];
         if (blocked is not null) preferences.Add(new() { Kind = PreferenceKind.Block, Name = $"{blocked}", Value = BlockValues.Quiet });
         var views = await node.Queries.FindPosts(FeedNode.ViewerOf(reader, preferences, Labeler.Did), [.. roots.Keys], default);
 

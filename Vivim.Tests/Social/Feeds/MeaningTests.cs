@@ -75,7 +75,8 @@ public sealed class MeaningTests : IDisposable
     public async Task Hashtags_match_only_tags_and_combine_with_words_and_an_author()
     {
         var plain = chain.Post(Ann, "A review of scifi, not #romance");
-        var early = chain.Send(Ann, new() { Post = new() { Files = chain.EarlyFiles(Ann, "CW: end\n\nDune #SciFi #review") } }).TransactionId;
+        var early = chain.Send(Ann, new() { Post = new() { Files = chain.EarlyFiles(Ann, "CW: end\n\nDune #SciFi #review") } })
+            .TransactionId;
         var bobs = chain.Post(Bob, "Solaris #ＳＣＩＦＩ #chó");
         var reader = FeedNode.ViewerOf(Cy);
 
@@ -118,7 +119,8 @@ public sealed class MeaningTests : IDisposable
     [Fact]
     public async Task An_edit_notifies_whom_it_adds_as_news_and_takes_back_whom_it_drops()
     {
-        var post = chain.Send(Ann, new() { Post = new() { Files = chain.Files(Ann, "Thanks"), Mentions = { $"{Bob.Did}" } } }).TransactionId;
+        var post = chain.Send(Ann, new() { Post = new() { Files = chain.Files(Ann, "Thanks"), Mentions = { $"{Bob.Did}" } } })
+            .TransactionId;
         await node.CatchUp();
         var added = Edit(new MentionList { Persons = { $"{Cy.Did}" } });
         await node.CatchUp();
@@ -129,7 +131,8 @@ public sealed class MeaningTests : IDisposable
         Assert.Equal([added], await ListHeights(Cy));
 
         ulong Edit(MentionList? mentions) =>
-            chain.Send(Ann, new() { EditPost = new() { Post = BytesOf(post), Files = chain.Files(Ann, "Again"), Mentions = mentions } }).Height;
+            chain.Send(Ann, new() { EditPost = new() { Post = BytesOf(post), Files = chain.Files(Ann, "Again"), Mentions = mentions } })
+                .Height;
 
         async Task<IEnumerable<ulong>> ListHeights(Person person) =>
             (await node.Queries.Notifications(FeedNode.ViewerOf(person), null, 10, default)).Items.Select(one => one.Cursor.Height);
@@ -156,7 +159,8 @@ public sealed class MeaningTests : IDisposable
         {
             var count = isShown ? 1u : 0u;
             Assert.Equal(isShown ? [post, reply] : [post], await List(FeedNode.ViewerOf(Cy), new Feed(FeedKind.Thread, post)));
-            Assert.Equal(isShown ? [reply, post] : [reply], await List(FeedNode.ViewerOf(Bob), new Feed(FeedKind.Home, Bob.Did.Identifier)));
+            var home = new Feed(FeedKind.Home, Bob.Did.Identifier);
+            Assert.Equal(isShown ? [reply, post] : [reply], await List(FeedNode.ViewerOf(Bob), home));
             Assert.Equal(isShown ? [Ann.Did] : [], await node.Queries.Followees("", Bob.Did, null, 10, withBlockers: false, default));
             Assert.Equal(
                 [new FollowCounts(count, 0), new FollowCounts(0, count)],

@@ -63,7 +63,7 @@ internal static class CommandGroups
             ChatCommands.Build(runner),
         ]),
         BuildForSync(runner),
-        BuildForPeople(runner),
+        BuildForFollowing(runner),
         new("Show who you are", [DomainCommands.Build(runner), LinkCommands.Build(runner)]),
         new("Choose what you see",
         [
@@ -79,7 +79,7 @@ internal static class CommandGroups
             [DeviceCommands.Build(runner), McpCommands.Build(runner), TokenCommand.Build(runner)]),
     ];
 
-    private static CommandGroup BuildForPeople(CommandRunner runner) => new("Find and follow people",
+    private static CommandGroup BuildForFollowing(CommandRunner runner) => new("Find and follow people",
     [
         PeopleCommand.Build(runner),
         GraphCommands.Follow(runner),

@@ -255,7 +255,10 @@ internal static class PostCommands
         return null;
     }
 
-    /// <summary>Keeps the language, the content warning, the card, and the alt text of each file that stays, unless the user gives another.</summary>
+    /// <summary>
+    /// Keeps the language, the content warning, the card, and the alt text of each file that stays, unless the user gives
+    /// another.
+    /// </summary>
     private static Draft KeepUnchanged(CommandContext context, Draft draft, Draft earlier, AttachmentUpload upload)
     {
         var attachments = draft.Attachments.ToList();

@@ -26,6 +26,7 @@ test("signs, marks and links hide no more than was meant", () =>
     { muted: "か", hides: ["かさ"], spares: ["がっこう"] },
     { muted: "ก", hides: ["กา"], spares: ["กิน"] },
     { muted: "sık", hides: ["Sık"], spares: ["sik"] },
+    { muted: "€", hides: ["Only 5€"], spares: ["$5"] },
     { muted: "1", hides: ["1 more"], spares: ["1️⃣"] },
     { muted: "https://www.example.com", hides: ["See example.com/ferry"], spares: ["www.example.org"] },
     { muted: "!!!", hides: [], spares: ["", "!!!"] },

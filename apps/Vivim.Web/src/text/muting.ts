@@ -1,4 +1,5 @@
 // Finds muted words in a text, as a node does in public posts: docs/spec/social.md#muted-words.
+// It mirrors Vivim.Protocol/Feeds/MutedWords.cs, so change both.
 import { findHashtags, isSameTag, isTag } from "@vivim/client/internal/protocol/hashtags.ts";
 
 /** A word, an emoji, or one character of a script without spaces. */
@@ -12,14 +13,19 @@ type Token = {
 };
 
 const PICTOGRAPH = String.raw`[\p{Extended_Pictographic}\p{Emoji_Modifier}][\ufe0e\ufe0f\p{Emoji_Modifier}\u{e0020}-\u{e007f}]*`;
-const EMOJI = new RegExp(String.raw`(\p{RI}{2}|[\d#*]\ufe0f?\u20e3|${PICTOGRAPH}(?:\u200d${PICTOGRAPH})*)`, "u");
+/** A currency's symbol counts as one too, unless it is the sign of a word. */
+const EMOJI = new RegExp(
+  String.raw`(\p{RI}{2}|[\d#*]\ufe0f?\u20e3|(?!\$\p{L})\p{Sc}|${PICTOGRAPH}(?:\u200d${PICTOGRAPH})*)`,
+  "u",
+);
 const EMOJI_VARIANTS = /[\ufe0e\ufe0f]|(?<=.)\p{Emoji_Modifier}/gu;
 
 /** What is invisible, the Arabic tatweel, and the vowel points of Hebrew and Arabic. */
-const OPTIONAL = /\p{Default_Ignorable_Code_Point}|\u0640|(?=\p{Mn})[\u0591-\u05c7\u064b-\u065f\u0670]/gu;
+const OPTIONAL =
+  /\p{Default_Ignorable_Code_Point}|\u0640|(?=\p{Mn})[\u0591-\u05c7\u064b-\u065f\u0670\u06d6-\u06ed\u0730-\u074a]/gu;
 
-/** Thai, Lao, Tibetan, Myanmar, Khmer, kana, Han and Hangul, as in Vivim.Social/Projections/SearchWords.cs. */
-const UNSPACED = String.raw`[[\u0e00-\u109f\u1780-\u17ff\u3005-\u9fff\uac00-\ud7af\uf900-\ufaff\u{20000}-\u{323af}]&&[\p{L}\p{Nd}]]`;
+/** Thai, Lao, Tibetan, Myanmar, Khmer, kana, Han and Hangul, as in Vivim.Protocol/Feeds/Scripts.cs. */
+const UNSPACED = String.raw`[[\u0e00-\u109f\u1100-\u11ff\u1780-\u17ff\u3005-\u9fff\uac00-\ud7af\uf900-\ufaff\u{20000}-\u{323af}]&&[\p{L}\p{Nd}]]`;
 const LETTER = String.raw`[\p{L}--${UNSPACED}]`;
 const SPACED = String.raw`[[\p{L}\p{Nd}]--${UNSPACED}]`;
 
@@ -30,7 +36,7 @@ const WORD = new RegExp(
 );
 
 /** The Arabic and the Hebrew article, with the particles that join it, before a word of three letters or more. */
-const ARTICLE = /^(?:[وف]?(?:[بك]?ال|لل)|ו?(?:כש|ש|מ)?ה)(?=\p{L}{3})/u;
+const ARTICLE = /^(?:(?:وب|[وبكف])?ال|و?لل|[ושמ]?ה)(?=\p{L}{3})/u;
 
 /** People write the same link with and without these parts. */
 const LINK_START = /\b(?:https?:\/\/(?:www\.)?|www\.)(?=\w)/gi;

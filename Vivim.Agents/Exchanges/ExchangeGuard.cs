@@ -73,14 +73,14 @@ internal sealed class ExchangeGuard(IChain chain, ISocialReader social, IPostInd
     private async Task<List<Addressee>> FindAddressees(SocialCall call, CancellationToken cancellation)
     {
         List<Addressee> found = [];
-        var parent = call.Arguments.FindPost("reply_to");
+        var parent = await PostTools.FindTarget(social, call, "reply_to", cancellation);
         if (await FindPost(parent, cancellation) is { } answered)
         {
             var isAnswered = await posts.HasReply(parent!.Value, call.Reader.Person, cancellation);
             found.Add(new Addressee(answered.Author, answered) { Parent = parent, IsAnswered = isAnswered });
         }
 
-        if (await FindPost(call.Arguments.FindPost("quote"), cancellation) is { } quoted)
+        if (await FindPost(await PostTools.FindTarget(social, call, "quote", cancellation), cancellation) is { } quoted)
         {
             found.Add(new Addressee(quoted.Author, quoted));
         }

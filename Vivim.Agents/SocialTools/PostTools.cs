@@ -16,6 +16,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Media;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
@@ -68,11 +69,23 @@ internal sealed class PostTools(IChain chain, ISocialReader social, IPostFileSto
     /// <summary>Finds the DIDs that the text of a <c>create_post</c> mentions.</summary>
     public static List<Did> FindMentions(ToolArguments arguments) => Mentions.Find(arguments.GetText("text"), needsSign: false);
 
+    /// <summary>Reads the post that an argument names. A repost stands for its original.</summary>
+    public static async Task<Hash256?> FindTarget(ISocialReader social, SocialCall call, string name, CancellationToken cancellation)
+    {
+        if (call.Arguments.FindPost(name) is not { } id) return null;
+        var found = await social.FindPosts(call.Reader, [id], cancellation);
+        return found is [{ IsRepost: true } repost] ? Hash256.FromHex(repost.Quote) : id;
+    }
+
+    private static ByteString BytesOf(Hash256? id) => ByteString.CopyFrom(id?.ToArray() ?? []);
+
     private static void ValidatePost(ToolArguments arguments)
     {
         var attachments = arguments.GetObjects("attachments");
         var document = CreateDocument(arguments, attachments.ConvertAll(file => new Caption("", ReadText(file, "alt"))));
-        if (PastedText.IsBlank(document.Text) && attachments.Count == 0)
+        var parent = arguments.FindPost("reply_to");
+        var isRepost = arguments.FindPost("quote") is not null && document.IsEmpty && parent is null;
+        if (PastedText.IsBlank(document.Text) && attachments.Count == 0 && !isRepost)
         {
             throw Reject("text", "given, or an attachment");
         }
@@ -141,7 +154,8 @@ internal sealed class PostTools(IChain chain, ISocialReader social, IPostFileSto
         var author = call.Reader.Person;
         var action = new ChainAction(nonce => StoreDocument(call, nonce, cancellation))
         {
-            Discard = body => files.Release(author, Cid.Parse(body.Post.Files.Document), cancellation),
+            Discard = body =>
+                body.Post is { } post ? files.Release(author, Cid.Parse(post.Files.Document), cancellation) : Task.CompletedTask,
         };
         var sent = await sender.Send(call.Account, call.Key, action, cancellation);
         return sent.Code switch
@@ -149,6 +163,7 @@ internal sealed class PostTools(IChain chain, ISocialReader social, IPostFileSto
             ReceiptCode.Ok => new { Post = $"{sent.Id}" },
             ReceiptCode.PostUnknown => throw new NothingDoneException("the post to reply to or quote does not exist"),
             ReceiptCode.PostDeleted => throw new NothingDoneException("the post to reply to or quote is deleted"),
+            ReceiptCode.AlreadyReposted => throw new NothingDoneException("the user has reposted that post already"),
             ReceiptCode.Blocked => throw new NothingDoneException("a person whom the post addresses blocks the user"),
             ReceiptCode.PersonUnknown => throw new NothingDoneException("a mentioned person is not registered"),
             _ => throw sent.ToFailure(),
@@ -171,9 +186,14 @@ internal sealed class PostTools(IChain chain, ISocialReader social, IPostFileSto
         var post = new Post
         {
             Mentions = { document.Mentions.Select(mention => $"{mention}") },
-            ReplyTo = await FindOriginal(call, "reply_to", cancellation),
-            Quote = await FindOriginal(call, "quote", cancellation),
+            ReplyTo = BytesOf(await FindTarget(social, call, "reply_to", cancellation)),
+            Quote = BytesOf(await FindTarget(social, call, "quote", cancellation)),
         };
+        if (document.IsEmpty && (await call.Account.ReadSystemState(cancellation)).RulesVersion >= RepostAction.RulesVersion)
+        {
+            return new TransactionBody { Repost = new() { Post = post.Quote } };
+        }
+
         var cid = await files.Store(author, await EncodeWithCard(document, cancellation), cancellation);
         post.Files = new PostFiles(cid, attachments.ConvertAll(ReadCid)).ToMessage();
         return new TransactionBody { Post = post };
@@ -191,14 +211,6 @@ internal sealed class PostTools(IChain chain, ISocialReader social, IPostFileSto
         {
             return document.ToBytes();
         }
-    }
-
-    /// <summary>Reads a post's id from the arguments. The rules do not know the original of a repost from before their version 5.</summary>
-    private async Task<ByteString> FindOriginal(SocialCall call, string name, CancellationToken cancellation)
-    {
-        if (call.Arguments.FindPost(name) is not { } id) return ByteString.Empty;
-        var found = await social.FindPosts(call.Reader, [id], cancellation);
-        return ByteString.CopyFrom(found is [{ IsRepost: true } repost] ? Hash256.FromHex(repost.Quote).Bytes : id.Bytes);
     }
 
     /// <summary>A post that this node does not have yet counts, or a retry here would repeat it.</summary>

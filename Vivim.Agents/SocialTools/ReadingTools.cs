@@ -116,6 +116,8 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
                 Kind = KebabCase.Of($"{one.Kind}"),
                 one.Actor,
                 ActorName = one.ActorName.OrNull(),
+                ActorIsAgent = one.ActorIsAgent.OrNull(),
+                IsRepost = (one.Reposted.Length > 0).OrNull(),
                 Unread = !one.IsRead,
                 Post = posts.GetValueOrDefault(one.Post),
                 Cursor = call.ReadInbox is null ? null : one.Cursor,

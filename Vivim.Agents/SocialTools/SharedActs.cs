@@ -57,7 +57,11 @@ internal static class SharedActs
             Visibility,
             Circle,
             new("reply_to", Text("A post's id")) { OnlyFor = ActSigner.Node, Refusal = "use reply_to_post" },
-            new("quote", Text("A post's id")) { OnlyFor = ActSigner.Node, Refusal = "you cannot quote a post" },
+            new("quote", Text("A post's id. Without a text, it is reposted"))
+            {
+                OnlyFor = ActSigner.Node,
+                Refusal = "you cannot quote a post",
+            },
             new("warning", Text("A content warning, behind which readers open the post"))
             {
                 OnlyFor = ActSigner.Node,

@@ -9,9 +9,6 @@ internal static class DocumentCodec
     private const byte Format = 2;
     private const int MaxBytesPerCharacter = 4;
 
-    /// <summary>Ends the name of an agent in format 1.</summary>
-    private const string AgentMark = " [AI]";
-
     private static ReadOnlySpan<byte> Magic => "VIVIMDOC"u8;
 
     /// <summary>Whether bytes begin as those that <see cref="Encode"/> writes.</summary>
@@ -98,14 +95,7 @@ internal static class DocumentCodec
 
     private static Document DeriveProfile(Document stored)
     {
-        var lines = stored.Text.Split('\n', 2);
-        var name = string.Concat(lines[0].Trim().EnumerateRunes().Take(Document.MaxNameLength));
-        var isAgent = name.EndsWith(AgentMark, StringComparison.Ordinal);
-        return stored with
-        {
-            Name = isAgent ? name[..^AgentMark.Length] : name,
-            IsAgent = isAgent,
-            Text = lines is [_, var about] ? about : "",
-        };
+        var (name, about, isAgent) = ProfileText.Parse(stored.Text);
+        return stored with { Name = name, Text = about, IsAgent = isAgent };
     }
 }

@@ -7,7 +7,7 @@ namespace Vivim.Protocol.Content;
 public static partial class Mentions
 {
     /// <summary>A DID within a word or an address is no mention.</summary>
-    [GeneratedRegex(@"(?<![\w/=])(?<sign>@)?(?<did>did:vivim:b[a-z2-7]{51}[aq])(?![a-z2-7])", RegexOptions.None, 1_000)]
+    [GeneratedRegex(@"(?<![A-Za-z0-9_/=])(?<sign>@)?(?<did>did:vivim:b[a-z2-7]{51}[aq])(?![a-z2-7])", RegexOptions.None, 1_000)]
     private static partial Regex Mention { get; }
 
     /// <summary>Lists the different persons in their order.</summary>

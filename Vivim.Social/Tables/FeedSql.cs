@@ -11,10 +11,13 @@ internal static class FeedSql
     public const string Labelers = "(SELECT value FROM json_each($2))", Passed = "(SELECT value FROM json_each($3))";
     public const string Reader = "$4";
 
+    /// <summary>Whether the repost <c>p</c> is its author's first of that post. Empty quotes let a person make more.</summary>
+    private const string IsCounted = "EXISTS (SELECT 1 FROM response WHERE post = p.quote AND person = p.author AND source = p.id)";
+
     /// <summary>What a list shows of the post <c>p</c>. It leaves out a hidden reply, except for its author.</summary>
     public static readonly string PostIsListed =
         $"{IsPostSeen("p")} AND (p.author = {Reader} OR NOT {IsHidden("p")}) AND {HasNoMutedWord("p")} "
-        + $"AND (NOT p.is_repost OR {HasOriginal($"NOT o.is_deleted AND {HasNoMutedWord("o")}")})";
+        + $"AND (NOT p.is_repost OR ({IsCounted} AND {HasOriginal($"NOT o.is_deleted AND {HasNoMutedWord("o")}")}))";
 
     /// <summary>What the reader has asked for by its id. The thread's author gets a hidden reply too, to show it again.</summary>
     public static readonly string PostIsOpened =

@@ -11,8 +11,8 @@ internal static class TagTable
         CREATE INDEX tag_by_cursor ON post_tag (cursor);
         """;
 
-    /// <summary>The one spelling of all tags that are equal. Normalization can make a space, which no key has.</summary>
-    public static string KeyOf(string tag) => Scripts.FoldCase(tag).Replace(' ', '_');
+    /// <summary>The one spelling of all tags that are equal. It is never empty, and has no space.</summary>
+    public static string KeyOf(string tag) => Scripts.FoldCase(tag) is { Length: > 0 } folded ? folded.Replace(' ', '_') : tag;
 
     public static void Add(FeedConnection feeds, long cursor, Document document)
     {

@@ -49,14 +49,27 @@ public sealed class PostMeaningTests(PostMeaningTests.Town town) : IClassFixture
     }
 
     [Fact]
-    public async Task A_post_for_friends_gets_no_card()
+    public async Task A_post_for_friends_gets_no_card_and_its_mention_reaction_and_muted_words_count()
     {
         var ann = await town.JoinAsync();
+        var bob = await town.JoinAsync();
+        await ann.RunAsync("friend", "request", $"{bob.Did}");
+        await bob.RunAsync("friend", "accept", $"{ann.Did}");
+        await bob.RunAsync("messages");
         var before = town.Site.Requests.Count;
 
-        await ann.RunAsync("post", $"{town.Site.Root}/article?secret", "--to", "friends");
+        await ann.RunAsync("post", $"C++ at {town.Site.Root}/article?secret @{bob.Did}", "--to", "friends");
+        var mention = (await bob.ListNotificationsAsync()).Single(one => $"{one.GetProperty("kind")}" == "mention");
+        var post = $"{mention.GetProperty("post")}";
+        await bob.RunAsync("react", post, "🎉");
 
+        var reaction = (await ann.ListNotificationsAsync()).Single(one => $"{one.GetProperty("kind")}" == "reaction");
+        Assert.Equal([$"{bob.Did}", post, "🎉"], ((string[])["actor", "post", "emoji"]).Select(name => $"{reaction.GetProperty(name)}"));
         Assert.Equal(before, town.Site.Requests.Count);
+        await bob.RunAsync("mute-word", "c");
+        Assert.Contains(post, await bob.RunAsync("feed"), StringComparison.Ordinal);
+        await bob.RunAsync("mute-word", "c++");
+        Assert.DoesNotContain(post, await bob.RunAsync("feed"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -108,6 +121,9 @@ public sealed class PostMeaningTests(PostMeaningTests.Town town) : IClassFixture
         await AssertVisitorSeesAsync(replies: 1, followers: 1);
         await ann.RunAsync("block", $"{eve.Did}");
         await AssertVisitorSeesAsync(replies: 0, followers: 0);
+        using var folder = new TemporaryFolder();
+        await eve.RunAsync("account", "export", folder.PathOf("export"));
+        Assert.Contains("Rude", await File.ReadAllTextAsync(folder.PathOf("export/posts.json")), StringComparison.Ordinal);
         await ann.RunAsync("block", $"{eve.Did}", "--undo");
         await AssertVisitorSeesAsync(replies: 1, followers: 1);
 
@@ -197,6 +213,9 @@ public sealed class PostMeaningTests(PostMeaningTests.Town town) : IClassFixture
 
         public async Task<string> PostAsync(params string[] words) =>
             $"{JsonElement.Parse(await RunAsync(["post", .. words])).GetProperty("transactionId")}";
+
+        public async Task<List<JsonElement>> ListNotificationsAsync() =>
+            [.. JsonElement.Parse(await RunAsync("notifications")).GetProperty("notifications").EnumerateArray()];
 
         public async Task<V1.TransactionReceipt> ExecuteAsync(V1.TransactionBody action)
         {

@@ -35,7 +35,7 @@ internal sealed record NodeStart(NodeFiles Files)
             info.Environment.Remove(name);
 
         // No test may fetch the links in its posts.
-        if (!Arguments.Any()) info.Environment["VIVIM_FEEDS_LINK_CARDS"] = "false";
+        if (Arguments.Count == 0) info.Environment["VIVIM_FEEDS_LINK_CARDS"] = "false";
         foreach (var (name, value) in Environment) info.Environment[name] = value;
         return info;
     }

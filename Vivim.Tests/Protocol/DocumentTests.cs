@@ -85,6 +85,12 @@ public sealed class DocumentTests
     [InlineData("httpd, ftp://example.com and https://", null)]
     public void The_first_link_is_found_without_its_punctuation(string text, string? link) => Assert.Equal(link, LinkCard.FindLink(text));
 
+    [Theory]
+    [InlineData("こんにちは@{0}さん", true)]
+    [InlineData("mail@{0} https://example.com/{0} {0}", false)]
+    public void A_mention_is_a_sign_and_a_whole_DID(string text, bool isFound) =>
+        Assert.Equal(isFound ? [Examples.Bob.Did] : [], Mentions.Find(text.Replace("{0}", $"{Examples.Bob.Did}")));
+
     [Fact]
     public void A_field_that_breaks_its_limit_is_named()
     {

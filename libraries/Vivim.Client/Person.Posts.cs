@@ -122,8 +122,7 @@ public sealed partial class Person
 
         // The card and the mentions that came from the earlier text go with it.
         var earlierText = shown?.Text ?? "";
-        if (draft.Card is { Url: var url } && earlierText.Contains(url, StringComparison.Ordinal)
-            && !draft.Text.Contains(url, StringComparison.Ordinal))
+        if (draft.Card is { } card && card.ToMessage().Equals(shown?.Card) && HasLostLink(card, earlierText, draft.Text))
         {
             draft = draft with { Card = null };
         }
@@ -154,15 +153,20 @@ public sealed partial class Person
     {
         if (draft.Name is null)
         {
-            var lines = PastedText.NormalizeLines(draft.Text).Split('\n', 2);
-            var name = string.Concat(lines[0].Replace('\t', ' ').Trim().EnumerateRunes().Take(Document.MaxNameLength));
-            draft = draft with { Name = name, Text = lines is [_, var about] ? about : "" };
+            var split = ProfileText.Parse(PastedText.NormalizeLines(draft.Text));
+            draft = draft with { Name = split.Name.Replace('\t', ' '), Text = split.About, IsAgent = draft.IsAgent || split.IsAgent };
         }
 
         return PublishAsync(draft, files => new() { SetProfile = new() { Files = files } }, cancellationToken);
     }
 
     private static MalformedException RefuseEmpty() => new("a post needs a text or a file");
+
+    /// <summary>The app also makes a card for a link without a scheme, which only its host gives away.</summary>
+    private static bool HasLostLink(LinkCard card, string earlier, string text) =>
+        LinkCard.FindLink(earlier) != LinkCard.FindLink(text)
+        || (Uri.TryCreate(card.Url, UriKind.Absolute, out var url) && earlier.Contains(url.Host, StringComparison.OrdinalIgnoreCase)
+            && !text.Contains(url.Host, StringComparison.OrdinalIgnoreCase));
 
     private async Task<bool> HasRulesAsync(uint version, CancellationToken cancellationToken) =>
         (await client.GetStatusAsync(cancellationToken).ConfigureAwait(false)).RulesVersion >= version;

@@ -18,6 +18,9 @@ public sealed record AccountOptions
     /// <summary>The display name, which is set if the person has no profile. Null sets none.</summary>
     public string? Name { get; init; }
 
+    /// <summary>Whether that profile says that an AI agent runs the account.</summary>
+    public bool IsAgent { get; init; }
+
     /// <summary>
     /// A signing key, or the key of a device that uses messages, in place of the folder's. The account neither stores nor
     /// disposes it.

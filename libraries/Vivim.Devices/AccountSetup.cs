@@ -104,7 +104,7 @@ internal sealed class AccountSetup(AccountOptions options, VivimClient client, S
         {
             var profiles = await client.People().GetProfilesAsync([person.Did], cancellation);
             if (profiles is not [{ Name: "", About: "", Picture: "", IsMissing: false }]) return;
-            await person.SetProfileAsync(new Draft(options.Name), cancellation);
+            await person.SetProfileAsync(new Draft(options.Name) { IsAgent = options.IsAgent }, cancellation);
         }
         catch (VivimException e)
         {

@@ -2,21 +2,35 @@ using Vivim.Devices.Events;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices;
 
-/// <summary>An open invitation to a circle, or a reply to the person in the thread of a private post.</summary>
-/// <param name="Message">The reply, or the system message of the invitation.</param>
-/// <param name="IsRead">Whether it was marked as read on this device.</param>
-internal sealed record PrivateNotification(NotificationKind Kind, SocialMessage Message, bool IsRead);
+/// <summary>An open invitation to a circle, or a reply, mention or reaction in the thread of a private post.</summary>
+/// <param name="Message">The actor's message, the system message of the invitation, or for a reaction the person's own.</param>
+internal sealed record PrivateNotification(NotificationKind Kind, SocialMessage Message)
+{
+    /// <summary>The event that has caused it.</summary>
+    public string Id { get; init; } = Message.Id;
+
+    public string Actor { get; init; } = Message.Sender;
+
+    public long TimeMs { get; init; } = Message.TimestampMs;
+
+    /// <summary>The emoji of a reaction, or null.</summary>
+    public string? Emoji { get; init; }
+
+    /// <summary>Whether it was marked as read on this device.</summary>
+    public bool IsRead { get; init; }
+}
 
 /// <summary>Derives notifications from what a device has decrypted. No node learns of them.</summary>
 internal sealed class PrivateNotifications
 {
     private const string RecordName = "notifications";
 
-    /// <summary>Replies are looked for among this many of the latest messages.</summary>
+    /// <summary>They are looked for among this many of the latest messages.</summary>
     private const int SearchDepth = 5_000;
 
     private const int MaxReadMarks = 2 * SearchDepth;
@@ -36,12 +50,12 @@ internal sealed class PrivateNotifications
     public IReadOnlyList<PrivateNotification> List()
     {
         var read = store.ReadRecord(RecordName, NotificationState.Parser).Read.ToHashSet();
+        var invitations = ListInvitations().Select(message => new PrivateNotification(NotificationKind.CircleInvitation, message));
         return
         [
-            .. from message in ListInvitations().Concat(ListReplies())
-               orderby message.Sequence descending
-               let kind = message.ReplyTo.Length > 0 ? NotificationKind.Reply : NotificationKind.CircleInvitation
-               select new PrivateNotification(kind, message, read.Contains(message.Id)),
+            .. invitations.Concat(ListInThreads())
+                .OrderByDescending(one => one.TimeMs)
+                .Select(one => one with { IsRead = read.Contains(one.Id) }),
         ];
     }
 
@@ -50,7 +64,7 @@ internal sealed class PrivateNotifications
     {
         using var turn = await store.LockAsync(cancellation);
         var read = store.ReadRecord(RecordName, NotificationState.Parser).Read
-            .Union(notifications.Select(one => one.Message.Id));
+            .Union(notifications.Select(one => one.Id));
         store.StageRecord(RecordName, new NotificationState { Read = { read.TakeLast(MaxReadMarks) } });
         store.Commit();
     }
@@ -64,12 +78,46 @@ internal sealed class PrivateNotifications
         && fields["action"].StringValue == "invite"
         && fields["persons"].ListValue.Values.Any(person => person.StringValue == self);
 
-    private IEnumerable<SocialMessage> ListReplies() => store
-        .Read(sql => EventTable.ListMessages(sql, null, onlyPosts: false, ulong.MaxValue, offset: 0, SearchDepth))
-        .Where(row => row.Event.Message is { ReplyTo.Length: > 0, ThreadId.Length: > 0, IsDeleted: false })
-        .Where(row => row.Event.Sender != self && FindRow(row.Event.Message.ReplyTo)?.Event.Sender == self)
-        .SelectMany(row => history.Find(row.Record.Id))
-        .Where(IsBelowPost);
+    /// <summary>A message notifies once, even if it both replies to the person and mentions them.</summary>
+    private IEnumerable<PrivateNotification> ListInThreads()
+    {
+        var rows = store.Read(sql => EventTable.ListMessages(sql, null, onlyPosts: false, ulong.MaxValue, offset: 0, SearchDepth));
+        foreach (var row in rows.Where(row => row.Event.Message is { IsDeleted: false } and ({ IsPost: true } or { ThreadId.Length: > 0 })))
+        {
+            if (history.Find(row.Record.Id) is not [{ IsDeleted: false } message]) continue;
+            if (message.ThreadId.Length > 0 && !IsBelowPost(message)) continue;
+            if (message.Sender == self)
+            {
+                foreach (var reaction in ListReactions(message)) yield return reaction;
+            }
+            else if (message.ReplyTo.Length > 0 && FindRow(message.ReplyTo)?.Event.Sender == self)
+            {
+                yield return new PrivateNotification(NotificationKind.Reply, message);
+            }
+            else if (Mentions.Find(message.Content?.Text ?? "", needsSign: false).Exists(person => $"{person}" == self))
+            {
+                yield return new PrivateNotification(NotificationKind.Mention, message);
+            }
+        }
+    }
+
+    /// <summary>Finds the event behind each reaction that others have on a message now.</summary>
+    private IEnumerable<PrivateNotification> ListReactions(SocialMessage own)
+    {
+        var events = own.Reactions.Count == 0 ? [] : store.Read(sql => EventTable.ListReactions(sql, own.Id));
+        return
+            from reaction in own.Reactions
+            where reaction.Person != self
+            let cause = events.Where(row => row.Event.Sender == reaction.Person).MaxBy(row => row.Record.Sequence)
+            where cause is not null
+            select new PrivateNotification(NotificationKind.Reaction, own)
+            {
+                Id = cause.Record.Id,
+                Actor = reaction.Person,
+                TimeMs = (long)(cause.Record.Sequence / 1_000),
+                Emoji = reaction.Emoji,
+            };
+    }
 
     private bool IsBelowPost(SocialMessage reply) =>
         history.Find(reply.ThreadId) is [{ IsPost: true, IsDeleted: false } post]

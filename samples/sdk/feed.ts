@@ -19,8 +19,10 @@ async function show(client: Client, post: FeedPost): Promise<void> {
   try {
     const { state } = await client.verifyPost(post);
     const isProven = state === "verified" || state === "stale";
+    const shown = post.original ?? post;
+    const text = shown.contentWarning ? `Content warning: ${shown.contentWarning}` : shown.text;
     // textContent keeps a stranger's text from becoming markup.
-    item.textContent = isProven ? `${post.author}: ${post.text} (${state})` : `Not shown (${state})`;
+    item.textContent = isProven ? `${shown.author}: ${text} (${state})` : `Not shown (${state})`;
   } catch (error) {
     if (!(error instanceof VivimError) || error.reason !== "UNEXPECTED_ANSWER") throw error;
     item.textContent = `Forged. ${error.message}`;

@@ -62,6 +62,7 @@ internal static class RepostStory
         var annsReply = Publish(ann, "ann", new() { ReplyTo = Publish(bob, "bob", new()) });
         var evesPost = Publish(eve, "eve", new());
         var mention = Publish(eve, "eve", new() { Mentions = { $"{ann.Did}" } });
+        var quote = Publish(eve, "eve", new() { Quote = post });
         var block = new TransactionBody { BlockPerson = new() { Person = $"{eve.Did}" } };
         var unblock = new TransactionBody { UnblockPerson = new() { Person = $"{eve.Did}" } };
         TransactionBody[] approaches =
@@ -73,6 +74,7 @@ internal static class RepostStory
             Posting(new() { Quote = post }),
             Posting(new() { Mentions = { $"{ann.Did}" } }),
             Editing(evesPost, new() { Persons = { $"{ann.Did}" } }),
+            Editing(quote),
             Reposting(post),
             Reacting(post),
         ];

@@ -87,6 +87,7 @@ public sealed class MeaningTests : IDisposable
         Assert.Equal([early, plain], await List(reader, FeedQueries.Search($"scifi from:{Ann.Did}")));
         Assert.Equal([early], await List(reader, FeedQueries.Search($"from:{Ann.Did} #scifi")));
         Assert.Empty(await List(reader, FeedQueries.Tag("cho")));
+        Assert.Empty(await List(reader, FeedQueries.Tag("\u3164")));
         Assert.Throws<CallRefusedException>(() => FeedQueries.Tag("two words"));
 
         chain.Send(Bob, new() { EditPost = new() { Post = BytesOf(bobs), Files = chain.Files(Bob, "Solaris") } });
@@ -194,7 +195,7 @@ public sealed class MeaningTests : IDisposable
         Assert.Equal([post], await List(FeedNode.ViewerOf(Bob), FeedQueries.Tag("dune")));
         var shown = await node.Read(FeedNode.ViewerOf(Bob), Public);
         Assert.Equal("Of format 2", shown[0].Document!.Text);
-        Assert.Equal([false, false, true, true, false], shown.Select(one => one.IsRepost));
+        Assert.Equal([false, false, true, false], shown.Select(one => one.IsRepost));
         Assert.Equal((1, 1, 1, "👍"), (shown[^1].Replies, shown[^1].Quotes, shown[^1].Reposts, shown[^1].OwnReaction));
         Assert.Equal(("end", "#Dune", false), (shown[^1].Document!.Warning, shown[^1].Document!.Text, shown[^1].DocumentBytes.IsEmpty));
     }

@@ -188,6 +188,8 @@ test("a caller's options become fields", async () => {
 test("the first link gets a card, if the document has room", () => {
   equal(findFirstLink("See (https://example.com/a), and https://example.org"), "https://example.com/a");
   equal(findFirstLink("https://example.com/Mercury_(planet)."), "https://example.com/Mercury_(planet)");
+  equal(findFirstLink("(https://example.com/X_(y))"), "https://example.com/X_(y)");
+  equal(findFirstLink("見て https://example.com/x。すごい"), "https://example.com/x");
   equal(findFirstLink("example"), undefined);
   const full = { text: "a".repeat(8_000), tags: Array<string>(63).fill("b".repeat(128)), attachments: [] };
   equal(addCard(full, { ...CARD, description: "c".repeat(200) }).card, undefined);

@@ -73,16 +73,18 @@ internal static class NotificationsCommand
     private static async Task<List<Row>> DescribeAsync(
         CommandContext context, MessageDevice device, List<PrivateNotification> own, CancellationToken cancellation)
     {
-        var output = await MessageOutput.CreateAsync(context, device, own.Select(one => one.Message), cancellation);
+        var persons = own.SelectMany(one => (string[])[one.Actor, one.Message.Conversation]);
+        var output = await MessageOutput.CreateAsync(context, device, persons, cancellation);
         return own.ConvertAll(one => new Row(
             Cursor: "",
             KebabCase.Of($"{one.Kind}"),
-            one.Message.Sender,
-            Post: one.Kind == V1.NotificationKind.Reply ? one.Message.Id : "",
+            one.Actor,
+            Post: one.Kind == V1.NotificationKind.CircleInvitation ? "" : one.Message.Id,
             one.IsRead,
-            output.NameOf(one.Message.Sender))
+            output.NameOf(one.Actor))
         {
-            TimeMs = one.Message.TimestampMs,
+            TimeMs = one.TimeMs,
+            Emoji = one.Emoji,
             Audience = one.Message.Conversation,
             AudienceName = output.NameOf(one.Message.Conversation),
         });

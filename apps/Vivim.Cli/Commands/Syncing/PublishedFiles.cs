@@ -58,7 +58,10 @@ internal sealed class PublishedFiles
     {
         var client = context.Client;
         var published = new PublishedFiles(new PublishedFolder(context.Keys, person));
-        var listed = await ListAsync(client.PublicFeeds(), person, cancellationToken);
+
+        // Only the author is shown the replies that others have hidden or blocked.
+        using var ownKey = context.OpenKey();
+        var listed = await ListAsync(client.Feeds(ownKey), person, cancellationToken);
         var expected = known.ToHashSet();
         var isCurrent = true;
         if (onlyReads) isCurrent = await ChainStall.TryAwaitCertifiedAsync(context, cancellationToken);

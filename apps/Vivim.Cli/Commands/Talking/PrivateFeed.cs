@@ -118,7 +118,7 @@ internal sealed class PrivateFeed : IDisposable
 
     /// <summary>Lists the device's notifications that are not muted or turned off, newest first.</summary>
     public IEnumerable<PrivateNotification> ListNotifications() => Device.Notifications.List()
-        .Where(one => !IsMuted(one.Message) && !silenced.Contains(KebabCase.Of($"{one.Kind}")));
+        .Where(one => !muted.Contains(one.Actor) && !IsMuted(one.Message) && !silenced.Contains(KebabCase.Of($"{one.Kind}")));
 
     public bool IsShown(V1.SocialMessage post) =>
         post is { IsPost: true, IsDeleted: false } && !IsMuted(post);

@@ -17,19 +17,25 @@ type Source = { text: string; audience: string; cardChoice?: CardChoice };
 const PAUSE_MS = 700;
 
 /** A slow site does not hold up a post for longer. */
-const PATIENCE_MS = 2_000;
+const PATIENCE_MS = 3_000;
 
 /** The address that a text's card is of, or empty. */
 export function findCardLink(text: string): string {
   return findLinks(text)[0]?.href ?? "";
 }
 
+/** The link of a draft whose card is still to be fetched. */
+export function findOpenLink(draft: Source): string | undefined {
+  const link = findPublicLink(draft);
+  return link && !findChoice(draft, link) ? link : undefined;
+}
+
 /** The link of a draft and its card, as far as that is known. */
-export function useDraftCard(draft: Source): CardChoice | undefined {
+export function useDraftCard(draft: Source, mayFetch: boolean): CardChoice | undefined {
   const link = findPublicLink(draft);
   const choice = findChoice(draft, link);
   const isSettled = useDebounced(link, PAUSE_MS) === link;
-  const { data } = useQuery(queryCard(isSettled && !choice ? link : undefined));
+  const { data } = useQuery(queryCard(mayFetch && isSettled && !choice ? link : undefined));
   return choice ?? (link && data ? { link, card: data } : undefined);
 }
 

@@ -1,5 +1,5 @@
 // The files that the user takes along. It mirrors apps/Vivim.Cli/Commands/Syncing/PublishedFiles.cs, so change both.
-import { ConnectError, createClient } from "@connectrpc/connect";
+import { ConnectError } from "@connectrpc/connect";
 import { parseCursor } from "@vivim/client/internal/node/cursor.ts";
 import { getReason, isRetryable } from "@vivim/client/internal/node/errors.ts";
 import { backOff } from "@vivim/client/internal/node/retry.ts";
@@ -13,9 +13,9 @@ import {
   type Revision,
   stateKey,
 } from "@vivim/client/internal/protocol/records.ts";
-import { FeedKind, Social } from "@vivim/client/protos/social_pb.js";
+import { FeedKind } from "@vivim/client/protos/social_pb.js";
 import { requireSession } from "../device/device.ts";
-import { anonymousTransport, content } from "../node/clients.ts";
+import { content, social } from "../node/clients.ts";
 import { describeError } from "../node/errors.ts";
 import { prove } from "../node/facts.ts";
 import { getMinHeight } from "../node/height.ts";
@@ -42,9 +42,6 @@ const MAX_RETRIES = 4;
 
 /** A node makes two copies at once for one address. */
 const PARALLEL_FILES = 2;
-
-// The user's own preferences must hide nothing.
-const publicFeeds = createClient(Social, anonymousTransport);
 
 const isAbsence = (error: unknown) => ["CONTENT_UNKNOWN", "CONTENT_UNAVAILABLE"].includes(getReason(error) ?? "");
 
@@ -74,8 +71,9 @@ export async function provePublished(): Promise<Published> {
     posts.set(id, { id, record });
   }
 
+  // Only the author is shown the replies that others have hidden or blocked.
   const request = { feed: FeedKind.PROFILE, subject: did, minHeight: getMinHeight() };
-  for await (const page of readPages((pageToken) => publicFeeds.listPosts({ ...request, pageToken }))) {
+  for await (const page of readPages((pageToken) => social.listPosts({ ...request, pageToken }))) {
     await Promise.all(page.posts.map(addPost));
   }
   const { value } = await persist(() => prove(stateKey.profile(did)));

@@ -203,10 +203,13 @@ test("only the node fetches a link's card, only for a public post, and the write
   const dialog = page.getByRole("dialog");
 
   await findButton(page, "New post").click();
+  await page.getByLabel("Post text").fill(`For friends http://${host}/private`);
+  await expect(findButton(dialog, "Preview the link's card")).toBeVisible();
   await page.getByLabel("Audience").selectOption("friends");
   await submitText(page, `For friends http://${host}/private`);
   await findButton(page, "New post").click();
   await page.getByLabel("Post text").fill(`Worth a look http://${host}/herons`);
+  await findButton(dialog, "Preview the link's card").click();
   await expect(dialog.getByRole("link", { name: "They stand still." })).toContainText(host);
   await inspect(page, "card");
   await findButton(dialog, "Post").click();

@@ -22,6 +22,7 @@ internal sealed class EditPostRule : ActionRule<EditPostAction>
         if (post.Author != transaction.Sender) return ReceiptCode.NotTheAuthor;
         if (post.Edits + 1 == PostRecord.MaxRevisions) return ReceiptCode.TooManyEdits;
         if (block.Rules.HasReposts && post.IsRepost) return ReceiptCode.PostIsRepost;
+        if (post.Quote is { } quoted && block.State.Blocks(quoted.Author, post.Author)) return ReceiptCode.Blocked;
         var added = action.Mentions?.Except(post.Mentions).ToList() ?? [];
         if (block.State.CheckMentions(added, post.Author) is not ReceiptCode.Ok and var code) return code;
 

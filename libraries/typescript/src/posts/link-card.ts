@@ -7,12 +7,18 @@ import { type Content, toFields } from "../transactions/entry.ts";
 /** The node reads a page for at most 5 s. */
 const TIMEOUT_MS = 8_000;
 
+const PUNCTUATION = /[.,:;!?'’*…]+$/;
+
 /** The first address with "http://" or "https://" in a text, without the punctuation of its sentence. */
 export function findFirstLink(text: string): string | undefined {
-  const written = /https?:\/\/[^\s<>"]+/i.exec(text)?.[0] ?? "";
-  // A bracket that the address opens belongs to it, as in /wiki/Mercury_(planet).
-  const end = written.includes("(") ? /[.,:;!?'*\]]+$/ : /[.,:;!?'*\])]+$/;
-  return URL.parse(written.replace(end, ""))?.href;
+  let link = (/https?:\/\/[^\s<>"“”«»。、，！？（）「」]+/i.exec(text)?.[0] ?? "").replace(PUNCTUATION, "");
+  while (endsWithStray(link, "(", ")") || endsWithStray(link, "[", "]")) link = link.slice(0, -1).replace(PUNCTUATION, "");
+  return URL.parse(link)?.href;
+}
+
+/** A bracket that the address opens belongs to it, as in /wiki/Mercury_(planet). */
+function endsWithStray(link: string, opening: string, closing: string): boolean {
+  return link.endsWith(closing) && link.split(closing).length > link.split(opening).length;
 }
 
 /** Asks the node for a link's card. Any failure means that there is none. */

@@ -1,1 +1,0 @@
-import{t}from"./fbksl8cr-coalesce.js";import{c as e}from"./j1iaxqcd-history.js";import{n}from"./fegp7oad-device.js";var r=t(()=>e(n()));export{r as t};

@@ -1,1 +1,0 @@
-import{Aa as e,Ha as t,Na as n,ba as r}from"./cy31nqq5-index.js";var i=`messages`,a=`agent-messages`;function o({purpose:e}){return e===`messages`||e===`agent-messages`}function s(e){return n(t(`s`),r(e))}function c(t){if(!t)return[];let n=new e(t);return n.list(8,()=>({type:n.text(32),uri:n.text(256)}))}export{o as a,c as i,i as n,s as r,a as t};

@@ -1,1 +1,0 @@
-import{Ei as e}from"./cy31nqq5-index.js";import{ir as t}from"./dafqsn8v-libraries.js";var n=t();function r({className:t,...r}){return n.jsx(`select`,{className:e(`h-11 w-full min-w-0 rounded-xl border border-input bg-background px-3 text-base focus-visible:-outline-offset-1`,t),...r})}export{r as t};

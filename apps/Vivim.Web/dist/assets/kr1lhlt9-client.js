@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{Cn as t}from"./dafqsn8v-libraries.js";import{n as e}from"./jja6d7y6-moderation_pb.js";import{hi as r}from"./cy31nqq5-index.js";var i=n({moderation:()=>a}),a=t(e,r);export{a as n,i as t};

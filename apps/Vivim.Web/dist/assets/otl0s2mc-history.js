@@ -1,1 +1,0 @@
-import{co as e,li as t}from"./cy31nqq5-index.js";async function*n(n,r,i,a){let o=e=>t.listHistory({did:n,types:[r],from:e},{signal:a}),s=await o(i).catch(t=>{let n=e(t);if(!n)throw t;return o(n)});for(yield s;s.hasMore;)yield s=await o(s.nextCursor)}export{n as t};

@@ -72,9 +72,15 @@ const schemas = {
   },
 };
 
+const begun = new Set();
+
 // Adds a type to the schemas at its first use, so the file has no type that only gRPC uses.
 function refer(type) {
-  schemas[type.name] ??= type.kind === "enum" ? enumOf(type) : answerOf(type);
+  // A type may contain itself, as a repost has its original.
+  if (!begun.has(type.name)) {
+    begun.add(type.name);
+    schemas[type.name] ??= type.kind === "enum" ? enumOf(type) : answerOf(type);
+  }
   return { $ref: `#/components/schemas/${type.name}` };
 }
 

@@ -173,7 +173,11 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
       <OtherVersions {...versions} />
       <NewerVersions conflicts={conflicts} />
       <DraftPictures pictures={draft.pictures} onChange={(pictures) => update({ pictures })} />
-      <DraftCard draft={draft} mayTurnPrivate={target.kind === "new"} onChange={(cardChoice) => update({ cardChoice })} />
+      <DraftCard
+        draft={draft}
+        mayTurnPrivate={target.kind === "new"}
+        onChange={(cardChoice) => update({ cardChoice })}
+      />
       <div role="status" className="text-xs text-muted-foreground">
         {isEmpty && (hasInput || target.kind === "edit") && <p>A post needs a visible text, a picture or a video.</p>}
         {isRepost && (

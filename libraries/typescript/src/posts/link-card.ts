@@ -12,7 +12,8 @@ const PUNCTUATION = /[.,:;!?'’*…]+$/;
 /** The first address with "http://" or "https://" in a text, without the punctuation of its sentence. */
 export function findFirstLink(text: string): string | undefined {
   let link = (/https?:\/\/[^\s<>"“”«»。、，！？（）「」]+/i.exec(text)?.[0] ?? "").replace(PUNCTUATION, "");
-  while (endsWithStray(link, "(", ")") || endsWithStray(link, "[", "]")) link = link.slice(0, -1).replace(PUNCTUATION, "");
+  while (endsWithStray(link, "(", ")") || endsWithStray(link, "[", "]"))
+    link = link.slice(0, -1).replace(PUNCTUATION, "");
   return URL.parse(link)?.href;
 }
 

@@ -1,1 +1,0 @@
-import{t}from"./fbksl8cr-coalesce.js";import{d as e}from"./fucu50dd-history.js";import{n}from"./lni4qmeb-device.js";var r=t(()=>e(n()));export{r as t};

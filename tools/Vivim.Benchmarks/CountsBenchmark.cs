@@ -17,7 +17,7 @@ internal static class CountsBenchmark
 
     private static readonly string[] Settings =
     [
-        "vivim.limits.calls-per-second = 1000000", "vivim.genesis.max-registrations = 10000", "vivim.genesis.quota-actions = 100000",
+        "vivim.limits.calls-per-second = 1000000", "vivim.genesis.max-registrations = 1000000", "vivim.genesis.quota-actions = 100000",
     ];
 
     public static async Task<object> Run()

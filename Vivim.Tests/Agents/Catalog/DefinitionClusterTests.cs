@@ -46,7 +46,7 @@ public sealed class DefinitionClusterTests(PreparedNetwork prepared) : IClassFix
         await agents.AwaitDecisions("desk", 4);
         var posts = (await other.Client.Feeds(adaKey).ListAsync(FeedKind.Profile, $"{did}")).Posts;
         Assert.Equal([after.TransactionId, before.TransactionId], posts.Select(post => post.ReplyTo));
-        Assert.All(posts, post => Assert.Equal("desk [AI]", post.AuthorName));
+        Assert.All(posts, post => Assert.Equal(("desk", true), (post.AuthorName, post.AuthorIsAgent)));
         await agents.AssertAuditPasses();
     }
 }

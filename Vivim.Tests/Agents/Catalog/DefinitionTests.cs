@@ -20,7 +20,7 @@ public sealed class DefinitionTests(OwnAgentNode node) : IAsyncLifetime
         Assert.Matches(
             "will do nothing.*model is rules", Assert.Single((await node.Agents.GetAgentAsync(new() { Name = "herald" })).Warnings));
         await node.Agents.Decide("herald", """create_post {"text":"hear ye"}""");
-        Assert.Equal("herald [AI]", (await node.AwaitPosts(did, 1))[0].AuthorName);
+        Assert.True((await node.AwaitPosts(did, 1))[0] is { AuthorName: "herald", AuthorIsAgent: true });
 
         var changed = await node.Agents.Define(
             "herald", "level=advisory", "display-name=Town crier", "model=auto", "budget=0.25");
@@ -28,7 +28,7 @@ public sealed class DefinitionTests(OwnAgentNode node) : IAsyncLifetime
         Assert.Empty(changed.Warnings);
         var next = await node.Agents.Decide("herald", """create_post {"text":"oyez"}""");
         Assert.Equal(AutonomyLevel.Advisory, next[0].Level);
-        Assert.Equal("Town crier [AI]", (await node.AwaitPosts(did, 1))[0].AuthorName);
+        Assert.Equal("Town crier", (await node.AwaitPosts(did, 1))[0].AuthorName);
         var keys = node.Community.Client.OperateApiKeys(node.Community.Gateway.OperatorKey);
         var budget = (await keys.ListApiKeysAsync(new())).Keys.Single(key => key.Name == "for-agent-herald");
         Assert.Equal(250_000, budget.Allowances.Single(one => one.HasLimit).Limit);

@@ -61,7 +61,7 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         Assert.Equal($"{question}", posts[0].ReplyTo);
         Assert.Equal([bob.Did], posts[0].Mentions);
         Assert.Equal(
-            new FeedAttachment { Cid = cid, MediaType = "image/png", Alt = "A dot" },
+            new FeedAttachment { Cid = cid, MediaType = "image/png", Alt = "A dot", Width = 1, Height = 1 },
             Assert.Single(posts[0].Attachments));
         Assert.Equal(Convert.FromBase64String(Png), await node.Gateway.Http.GetByteArrayAsync($"/v1/files/{cid}"));
 

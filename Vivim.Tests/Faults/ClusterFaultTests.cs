@@ -13,15 +13,8 @@ public sealed class ClusterFaultTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(8);
 
-    [Fact]
-    [SystemTest(SystemPart.Network)]
-    public Task A_cluster_survives_the_kill_of_a_node()
-    {
-        Need.Postgres();
-        return A_cluster_survives("1a");
-    }
-
     [Theory]
+    [InlineData("1a")]
     [InlineData("9")]
     [InlineData("10")]
     [InlineData("20")]

@@ -8,13 +8,14 @@ using Vivim.Tests.Gateway.Clustering;
 namespace Vivim.Tests.Releases;
 
 /// <summary>This build opens what each release has stored, gives the release's answers, and goes on from there.</summary>
-[SystemTest(SystemPart.Release)]
+[SoakTest(SoakPart.Releases)]
 public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     public static TheoryData<string> Versions { get; } =
         [.. Directory.GetDirectories(Repository.PathOfFixture("releases"), "?.*").Select(path => Path.GetFileName(path))];
 
     [Theory]
+    [SystemTest(SystemPart.Release)]
     [MemberData(nameof(Versions))]
     public async Task A_data_folder_and_its_devices_open_whole(string version)
     {
@@ -31,6 +32,12 @@ public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<
         await using var today = await NodeProcess.StartAsync(fixture.Files);
         await new Continuation(fixture, today).RunOnTodaysClockAsync();
     }
+
+    [Fact]
+    [SystemTest(SystemPart.Release)]
+    public Task The_latest_releases_killed_cluster_opens_whole() =>
+        A_killed_clusters_dump_opens_whole(
+            Versions.Select(row => row.Data).MaxBy(version => Version.Parse(version.TrimEnd('a', 'b', 'c')))!);
 
     [Theory]
     [MemberData(nameof(Versions))]
@@ -57,6 +64,7 @@ public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<
     }
 
     [Theory]
+    [SystemTest(SystemPart.Release)]
     [MemberData(nameof(Versions))]
     public async Task A_backup_restores_whole(string version)
     {
@@ -80,6 +88,7 @@ public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<
     }
 
     [Fact]
+    [SystemTest(SystemPart.Release)]
     public async Task The_first_releases_folder_outlasts_a_kill_while_it_gets_its_checksums()
     {
         using var fixture = new ReleaseFixture("0.1.0a", "node");
@@ -102,6 +111,7 @@ public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<
     }
 
     [Fact]
+    [SystemTest(SystemPart.Release)]
     public async Task A_chain_of_rules_version_2_activates_version_3_gets_tokens_and_passes_a_proposal()
     {
         const string AsValidator = "--key @data/keys/validator.key";

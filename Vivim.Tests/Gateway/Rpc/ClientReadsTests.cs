@@ -150,7 +150,7 @@ public sealed class ClientReadsTests(BusyNode node) : IClassFixture<BusyNode>
         using var key = SigningKey.Generate();
         var ann = Client.As(key);
         await ann.RegisterAsync();
-        string[] noReads = ["Submit", "GetGenesis", "ListPreferences", "SetPreference"];
+        string[] noReads = ["Submit", "GetGenesis", "ListPreferences", "SetPreference", "MakeLinkCard"];
         ServiceDescriptor[] services =
             [V1.Chain.Descriptor, V1.Identity.Descriptor, V1.Graph.Descriptor, V1.Social.Descriptor, V1.People.Descriptor];
         var bytes = Marshallers.Create(static (byte[] sent) => sent, static received => received);

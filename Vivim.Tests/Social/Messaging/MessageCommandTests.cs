@@ -260,11 +260,11 @@ public sealed class MessageCommandTests : IAsyncLifetime
         await RunAsync("circle join family --key bob");
         var plan = (await RunAsync("post plan --to circle:family --key alice"))["id"];
         await RunAsync($"post agreed --reply-to {plan} --key bob");
-        Assert.Equal(["reply", "reply"], await ListNewAsync("alice"));
+        Assert.Equal(["reply", "reaction", "reply"], await ListNewAsync("alice"));
         await RunAsync($"delete {reply} --key bob");
-        Assert.Equal(["reply"], await ListNewAsync("alice"));
+        Assert.Equal(["reply", "reaction"], await ListNewAsync("alice"));
         await RunAsync("preferences notify reply off --key alice");
-        Assert.Empty(await ListNewAsync("alice"));
+        Assert.Equal(["reaction"], await ListNewAsync("alice"));
 
         async Task<List<string>> ListNewAsync(string key) =>
         [

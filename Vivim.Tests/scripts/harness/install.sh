@@ -40,10 +40,7 @@ install_for() {
       install_conda caddy=2.11.2
       install_node
       ;;
-    network)
-      install_for cluster
-      install_for transports
-      ;;
+    network) install_for transports ;;
     discovery)
       install_debian iproute2 iptables
       install_node

@@ -157,7 +157,7 @@ soak_hosts() {
 }
 
 soak_releases() {
-  install_debian postgresql
+  install_for release
   install_web || return
   prepare "build and pack $latest_release" 20 Vivim.Tests/scripts/release.sh packages "$latest_release" || return
   run_soak_tests Releases

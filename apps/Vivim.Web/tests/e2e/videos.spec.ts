@@ -45,7 +45,9 @@ test("videos and a GIF get the command line's bytes, and a video loads only when
   const attachments = await readAttachments(page, await readDid(page));
   expect(attachments).toHaveLength(4);
   // The command line does not measure a WebM video.
-  const expected = (await readAttachments(page, filmer)).map((file) => ({ ...file, width: 32, height: 32 }));
+  const expected = (await readAttachments(page, filmer)).map((file) =>
+    file.mediaType === "video/webm" ? { ...file, width: 32, height: 32 } : file,
+  );
   expect(attachments).toEqual(expected);
 
   await expect(post.locator("img")).toHaveJSProperty("naturalWidth", 32);

@@ -50,7 +50,7 @@ public sealed class SharedLinkTests(PublicNode node)
         var output = await SystemProgram.RunAsync(
             ["/usr/bin/python3", "-c", Reader, $"{PublicNode.Url}/", $"{Http.BaseAddress}", $"{DidOf(key)}"]);
 
-        Assert.Equal([.. Enumerable.Repeat(Markup, 6), $"{Markup}\n\n[{Markup}]"], JsonSerializer.Deserialize<string[]>(output));
+        Assert.Equal([.. Enumerable.Repeat(Markup, 6), $"{Markup}\n\n[{Markup}]"], JsonSerializer.Deserialize<string[]>(output)!);
     }
 
     [Fact]

@@ -58,10 +58,7 @@ internal sealed class PublishedFiles
     {
         var client = context.Client;
         var published = new PublishedFiles(new PublishedFolder(context.Keys, person));
-
-        // Only the author is shown the replies that others have hidden or blocked.
-        using var ownKey = context.OpenKey();
-        var listed = await ListAsync(client.Feeds(ownKey), person, cancellationToken);
+        var listed = await ListOwnAsync(context, person, cancellationToken);
         var expected = known.ToHashSet();
         var isCurrent = true;
         if (onlyReads) isCurrent = await ChainStall.TryAwaitCertifiedAsync(context, cancellationToken);
@@ -99,6 +96,23 @@ internal sealed class PublishedFiles
 
     /// <summary>Says for people what a file is, such as the text of which post.</summary>
     public string Describe(Cid file) => uses.GetValueOrDefault(file, "a pinned file, or that of a message");
+
+    /// <summary>
+    /// Only the author is shown the replies that others have hidden or blocked. A key that has lost access reads as a visitor.
+    /// </summary>
+    private static async Task<Dictionary<Hash256, V1.FeedPost>> ListOwnAsync(
+        CommandContext context, Did person, CancellationToken cancellationToken)
+    {
+        using var key = context.OpenKey();
+        try
+        {
+            return await ListAsync(context.Client.Feeds(key), person, cancellationToken);
+        }
+        catch (VivimException e) when (!e.IsTransient)
+        {
+            return await ListAsync(context.Client.PublicFeeds(), person, cancellationToken);
+        }
+    }
 
     private static async Task<Dictionary<Hash256, V1.FeedPost>> ListAsync(
         FeedClient feeds, Did person, CancellationToken cancellationToken)

@@ -1,5 +1,5 @@
 // The files that the user takes along. It mirrors apps/Vivim.Cli/Commands/Syncing/PublishedFiles.cs, so change both.
-import { ConnectError } from "@connectrpc/connect";
+import { ConnectError, createClient } from "@connectrpc/connect";
 import { parseCursor } from "@vivim/client/internal/node/cursor.ts";
 import { getReason, isRetryable } from "@vivim/client/internal/node/errors.ts";
 import { backOff } from "@vivim/client/internal/node/retry.ts";
@@ -13,9 +13,9 @@ import {
   type Revision,
   stateKey,
 } from "@vivim/client/internal/protocol/records.ts";
-import { FeedKind } from "@vivim/client/protos/social_pb.js";
+import { FeedKind, type ListPostsResponse, Social } from "@vivim/client/protos/social_pb.js";
 import { requireSession } from "../device/device.ts";
-import { content, social } from "../node/clients.ts";
+import { anonymousTransport, content, social } from "../node/clients.ts";
 import { describeError } from "../node/errors.ts";
 import { prove } from "../node/facts.ts";
 import { getMinHeight } from "../node/height.ts";
@@ -48,6 +48,20 @@ const isAbsence = (error: unknown) => ["CONTENT_UNKNOWN", "CONTENT_UNAVAILABLE"]
 const byNewest = ({ record: { cursor: a } }: ProvenPost, { record: { cursor: b } }: ProvenPost) =>
   Number(b.height - a.height) || b.index - a.index;
 
+/**
+ * Only the author is shown the replies that others have hidden or blocked. A browser that has lost access reads as a
+ * visitor.
+ */
+async function listOwnPosts(did: string, pageToken: string): Promise<ListPostsResponse> {
+  const request = { feed: FeedKind.PROFILE, subject: did, pageToken, minHeight: getMinHeight() };
+  try {
+    return await social.listPosts(request);
+  } catch (error) {
+    if (isRetryable(error)) throw error;
+    return createClient(Social, anonymousTransport).listPosts(request);
+  }
+}
+
 /** Proves the posts that the node lists, since the chain has no list by author. */
 export async function provePublished(): Promise<Published> {
   const { did } = requireSession();
@@ -71,9 +85,7 @@ export async function provePublished(): Promise<Published> {
     posts.set(id, { id, record });
   }
 
-  // Only the author is shown the replies that others have hidden or blocked.
-  const request = { feed: FeedKind.PROFILE, subject: did, minHeight: getMinHeight() };
-  for await (const page of readPages((pageToken) => social.listPosts({ ...request, pageToken }))) {
+  for await (const page of readPages((pageToken) => listOwnPosts(did, pageToken))) {
     await Promise.all(page.posts.map(addPost));
   }
   const { value } = await persist(() => prove(stateKey.profile(did)));

@@ -57,7 +57,7 @@ async function listOwnPosts(did: string, pageToken: string): Promise<ListPostsRe
   try {
     return await social.listPosts(request);
   } catch (error) {
-    if (isRetryable(error)) throw error;
+    if (getReason(error) !== "NOT_A_PERSON") throw error;
     return createClient(Social, anonymousTransport).listPosts(request);
   }
 }

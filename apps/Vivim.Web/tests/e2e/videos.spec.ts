@@ -7,7 +7,7 @@ import { expect, readDid, test } from "./fixtures.ts";
 import { expectState, inspect, PHONE, registerAtCli, say } from "./support/chat.ts";
 import { expectVerified, findButton, findPost, submitText } from "./support/social.ts";
 
-async function readAttachments(page: Page, author: string): Promise<{ cid: string }[]> {
+async function readAttachments(page: Page, author: string): Promise<{ cid: string; mediaType: string }[]> {
   const feed = await page.request.get(`/v1/posts?feed=FEED_KIND_PROFILE&subject=${author}`);
   return (await feed.json()).posts[0].attachments;
 }

@@ -1,1 +1,0 @@
-import{t}from"./fbksl8cr-coalesce.js";import{d as e}from"./imag5sgo-history.js";import{n}from"./khgslbhe-device.js";var r=t(()=>e(n()));export{r as t};

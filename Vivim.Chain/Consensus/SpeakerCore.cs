@@ -21,14 +21,17 @@ internal sealed class SpeakerCore(string chainId)
     /// <summary>A route that has been silent for longer is taken only if there is no other.</summary>
     private const int FreshTicks = 3;
 
-    /// <summary>An honest peer's votes may come this long before its delegation, after either side has restarted.</summary>
+    /// <summary>
+    /// An honest peer's votes may come this long before its delegation, after either side has restarted. Only ticks in which
+    /// it speaks count, since a peer that is cut off cannot show its delegation.
+    /// </summary>
     private const int GraceTicks = 5;
 
     private const int ForgetTicks = 60;
     private const long FirstBlockGapMs = 400, LongestBlockGapMs = 6_400;
 
     private readonly Dictionary<PublicKey, Speakers> validators = [];
-    private readonly Dictionary<PeerId, int> suspectSinceTick = [];
+    private readonly Dictionary<PeerId, Suspect> suspects = [];
     private readonly Dictionary<(PeerId Peer, Hash256 Block), (long NextMs, long GapMs, int Tick)> blocksSent = [];
     private int ticks;
 
@@ -37,7 +40,7 @@ internal sealed class SpeakerCore(string chainId)
     /// <returns>Why it does not count, or null.</returns>
     public DropReason? Hear(Delegation delegation, PeerId? via, long nowMs)
     {
-        suspectSinceTick.Remove(delegation.Peer);
+        suspects.Remove(delegation.Peer);
         var known = validators.GetValueOrDefault(delegation.Validator) ?? new Speakers();
         var before = known.Peers.GetValueOrDefault(delegation.Peer);
         if (delegation.EndMs <= nowMs || delegation.Sequence < known.Sequence) return DropReason.Expired;
@@ -57,7 +60,12 @@ internal sealed class SpeakerCore(string chainId)
 
     /// <summary>Notes that a peer has spoken for a validator that it does not speak for.</summary>
     /// <returns>Whether it has done so for a while, and has shown no delegation meanwhile, not even a revoked one.</returns>
-    public bool IsImpostor(PeerId peer) => !suspectSinceTick.TryAdd(peer, ticks) && ticks - suspectSinceTick[peer] >= GraceTicks;
+    public bool IsImpostor(PeerId peer)
+    {
+        if (!suspects.TryGetValue(peer, out var suspect) || suspect.LastTick != ticks)
+            suspects[peer] = new Suspect(ticks, suspect.SpokenTicks + 1);
+        return suspects[peer].SpokenTicks > GraceTicks;
+    }
 
     /// <summary>
     /// Whether to send a block to a peer now. Validators resend a block at every tick until its receiver has it.
@@ -91,7 +99,7 @@ internal sealed class SpeakerCore(string chainId)
     public void Tick(Func<PublicKey, bool> isValidator)
     {
         ticks++;
-        foreach (var (peer, _) in suspectSinceTick.Where(since => ticks - since.Value > ForgetTicks)) suspectSinceTick.Remove(peer);
+        foreach (var (peer, _) in suspects.Where(one => ticks - one.Value.LastTick > ForgetTicks)) suspects.Remove(peer);
         foreach (var (sent, _) in blocksSent.Where(one => ticks - one.Value.Tick > ForgetTicks)) blocksSent.Remove(sent);
         foreach (var (validator, known) in validators)
         {
@@ -100,6 +108,8 @@ internal sealed class SpeakerCore(string chainId)
             foreach (var peer in known.Peers.Keys.Except(known.HeardAtTick.Keys.Select(route => route.Peer))) known.Peers.Remove(peer);
         }
     }
+
+    private readonly record struct Suspect(int LastTick, int SpokenTicks);
 
     private sealed class Speakers
     {

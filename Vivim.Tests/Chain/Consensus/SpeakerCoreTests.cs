@@ -60,10 +60,22 @@ public sealed class SpeakerCoreTests
     [Fact]
     public void A_peer_is_an_impostor_only_if_it_speaks_for_a_while_and_shows_no_delegation_at_all()
     {
-        Assert.False(core.IsImpostor(First) || core.IsImpostor(First) || core.IsImpostor(Second));
-        Pass(5);
+        for (var tick = 0; tick < 5; tick++)
+        {
+            Assert.False(core.IsImpostor(First) || core.IsImpostor(First) || core.IsImpostor(Second));
+            Pass(1);
+        }
+
         Assert.Equal(DropReason.Expired, core.Hear(Of(Ann, Second), null, EndMs));
         Assert.Equal((true, false), (core.IsImpostor(First), core.IsImpostor(Second)));
+    }
+
+    [Fact]
+    public void A_peer_that_is_cut_off_between_its_vote_and_its_delegation_is_no_impostor()
+    {
+        Assert.False(core.IsImpostor(First));
+        Pass(30);
+        Assert.False(core.IsImpostor(First));
     }
 
     [Fact]

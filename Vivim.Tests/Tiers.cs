@@ -17,7 +17,7 @@ internal enum SystemPart
 /// <summary>The parts of <c>./test.sh soak</c> that have xunit tests.</summary>
 internal enum SoakPart
 {
-    Actors, Nodes, Scenarios, Crashes, Clusters, Outages, Floods, Tor, WebRtc, Work, Releases, Histories,
+    Actors, Nodes, Scenarios, Crashes, Clusters, Peers, Outages, Floods, Tor, WebRtc, Work, Releases, Histories,
 }
 
 /// <summary>

@@ -8,7 +8,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>Seven operators, of whom four validate at first, then all, then four again, while people register.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class ChangingOperatorsTests : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-operators-");

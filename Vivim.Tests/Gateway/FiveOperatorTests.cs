@@ -13,7 +13,7 @@ namespace Vivim.Tests.Gateway;
 /// outlives a relay, and one is a cluster. The bootstrap peer and the validator relay.
 /// </summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class FiveOperatorTests : IAsyncLifetime
 {
     private readonly NatLab lab = new();

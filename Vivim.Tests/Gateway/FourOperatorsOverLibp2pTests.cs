@@ -4,7 +4,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>The operators' nodes dial each other over TCP.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class FourOperatorsOverLibp2pTests() : FourOperatorsTests(network: null)
 {
     private protected override Task Cut(int one, int other)

@@ -5,7 +5,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>The network between the operators loses, repeats and reorders messages.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class FourOperatorsOverLossyLinksTests : FourOperatorsTests
 {
     private readonly PeerNetwork network;

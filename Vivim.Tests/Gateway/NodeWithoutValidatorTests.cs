@@ -7,7 +7,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>A node that never had a validator follows the chain. A node that has lost a validator's key must not pass for one.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class NodeWithoutValidatorTests : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-operators-");

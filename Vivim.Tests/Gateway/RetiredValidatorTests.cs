@@ -8,7 +8,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>A node starts without the key of a retired validator, even while that validator is in the set.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class RetiredValidatorTests : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-retired-");

@@ -17,7 +17,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>Four whole nodes of different operators, one of which has lost its chain and gets the state from the others.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class StateSyncNodesTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

@@ -12,7 +12,7 @@ namespace Vivim.Tests.Gateway.Content;
 
 /// <summary>Content on real nodes, from the command line.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class ContentNodeTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>, IDisposable
 {
     private static readonly SampleFile Big = new((32 * UnixFs.LeafBytes) + 7);

@@ -13,7 +13,7 @@ namespace Vivim.Tests.Gateway.Content;
 
 /// <summary>Two operators each run a whole node. Only their chain and their link to outsiders join them.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class ForeignPostTests : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-foreign-");

@@ -8,7 +8,7 @@ namespace Vivim.Tests.Gateway.Feeds;
 
 /// <summary>Two real nodes of one chain, of which only the first follows a labeler.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class LabelerTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     [Fact]

@@ -6,7 +6,7 @@ namespace Vivim.Tests.Gateway.Health;
 
 /// <summary>A node that cannot go on alone says so, and ends, for whoever supervises it.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class StallTests
 {
     [Fact]

@@ -3,7 +3,7 @@
 # shellcheck disable=SC2154 # install.sh sets latest_release.
 
 soak_parts=(
-  actors nodes scenarios crashes clusters floods tor engines webrtc work properties simulator mutants operations readme
+  actors nodes scenarios crashes clusters peers floods tor engines webrtc work properties simulator mutants operations readme
   outages guides hosts releases compose overrides failover public operators packages kubernetes sdk ageing leaks
   histories-{1..5} web-{1..2} faults-{1..3} alerts-{1..4}
 )
@@ -72,6 +72,11 @@ soak_crashes() {
 soak_clusters() {
   install_debian postgresql prometheus bubblewrap curl iproute2 iptables socat
   run_soak_tests Clusters
+}
+
+soak_peers() {
+  install_debian postgresql bubblewrap curl iproute2 iptables socat
+  run_soak_tests Peers
 }
 
 soak_outages() {

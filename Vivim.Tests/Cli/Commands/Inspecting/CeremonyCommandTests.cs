@@ -12,7 +12,7 @@ namespace Vivim.Tests.Cli.Commands.Inspecting;
 
 /// <summary>Operators found a network with the command line, and their nodes start on the result.</summary>
 [Collection(ClusterCollection.Name)]
-[SoakTest(SoakPart.Clusters)]
+[SoakTest(SoakPart.Peers)]
 public sealed class CeremonyCommandTests : IAsyncLifetime
 {
     private const string Address = "/ip4/127.0.0.1/tcp/1";

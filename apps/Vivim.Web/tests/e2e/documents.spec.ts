@@ -111,11 +111,13 @@ test("a blocked person leaves the followers, and after a public block cannot fol
   await expect(pest.getByRole("main")).toContainText("has blocked you");
 
   await findButton(row, "Unblock").click();
+  await expect(page.getByText(/^Unblocked .?Lutz Pest/)).toBeVisible();
   await expect(page.getByText("You have blocked nobody")).toBeVisible();
-  await expect(async () => {
-    await findButton(pest, "Try again").click({ timeout: 1_000 });
-    await expect.poll(edge, { timeout: 2_000 }).toBe(true);
-  }).toPass();
+  // The follow is refused until a block holds the unblocking, which leaves the outbox only then.
+  await page.goto("/outbox");
+  await expect(page.getByText("Everything is sent")).toBeVisible();
+  await findButton(pest, "Try again").click();
+  await expect.poll(edge).toBe(true);
 });
 
 test("a quiet block hides a follower only from its person, until it is confirmed @soak", async ({ join }) => {

@@ -3,7 +3,6 @@ using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Ai;
 using Vivim.Agents.Ai.Budgets;
 using Vivim.Agents.Ai.Calls;
@@ -56,7 +55,7 @@ public sealed class AgentsPart : INodePart
         GrantSettings.From(settings);
         ModerationSettings.From(settings);
         ReputationSettings.From(settings);
-        NetworkHealthBehavior.ReadGracePeriod(settings);
+        HealthSettings.From(settings);
     }
 
     /// <inheritdoc/>
@@ -126,10 +125,12 @@ public sealed class AgentsPart : INodePart
         var builtIn = new BuiltInAgents(node, store, chain);
         var reputation = offers.Add(builtIn.CreateReputationQueries(
             offers.Require<ScoreQueries>(), offers.Require<IConductIndex>(), offers.Require<IResidents>()));
-        builtIn.ServeHealth(offers.Require<INodeStorage>(), offers.Require<IDeliveries>(), offers.Find<NodePeers>());
+        var health = new HealthWiring(node, store, chain, offers.Require<IValidatorKeys>());
+        offers.Add(health.Incidents);
+        health.Serve(offers.Require<INodeStorage>(), offers.Require<IDeliveries>(), offers.Find<NodePeers>());
         return
         [
-            builtIn.CreateNetworkHealth(offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(offers)),
+            health.CreateBehavior(offers.Require<IExpectedNodes>()),
             builtIn.CreateModeration(posts, offers.Require<IContentReview>(), reputation, offers.Require<Embedder>()),
             new ReputationBehavior(chain, reputation, node.Clock),
         ];

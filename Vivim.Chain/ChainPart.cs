@@ -80,7 +80,7 @@ public sealed class ChainPart : INodePart
         node.StartWorkerEarly(settings.StateSync.Config, () => new StateSyncWorker(actors.StateSync, () => actors.Tip));
         await entities.ReachPool();
         var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
-        var keys = node.Offers.Add<IValidatorKeys>(new OfferedValidatorKeys([.. stores.Network.Validators.Values]));
+        var keys = node.Offers.Add<IValidatorKeys>(new OfferedValidatorKeys(stores.Network.Validators, new(settings.Network)));
         node.Offers.Add<IEvidenceRelay>(new EvidenceRelay(node.System, actors.Mining is null ? keys.All : []));
         node.Offers.Add<IRisks>(new NodeRisks(
             backups,

@@ -98,7 +98,7 @@ public sealed class SocialPart : INodePart
             () => content.Summary.Missing,
             description: "Files of the cluster that had a pin and too few replicas when this node last looked");
         node.AddWorkers(new WorkerType(settings.DataSync, 0, _ => new DataSyncWorker(content.Replication, content.Scrub, settings)));
-        node.GcJobs.Add(new GcJob(settings.SweepSchedule, content.Sweep.Run));
+        node.GcJobs.Add(new GcJob(settings.SweepSchedule, content.Sweep.Run) { FreesDisk = true });
         DeclareStorage(node, stores, content);
         StartFeeds(node, stores, content, labelers);
     }

@@ -99,6 +99,25 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
         return await Task.WhenAny(adoption, fault).ConfigureAwait(false) == fault ? await fault : null;
     }
 
+    /// <summary>Runs a call of the owner within its share. It begins in a turn, which it gives up at its first wait.</summary>
+    internal async Task<T> RunCall<T>(Func<Task<T>> call, CancellationToken cancellation)
+    {
+        await Usage.WaitForCall(cancellation);
+        var holder = $"{owner}/{Guid.NewGuid():n}";
+        Task<T> running;
+        try
+        {
+            if (Limits.Priority is { } priority) await runtime.Turns.Take(holder, priority).WaitAsync(cancellation);
+            running = new ThreadTime(Usage.SpendOnCall).Measure(call);
+        }
+        finally
+        {
+            runtime.Turns.Forget(holder);
+        }
+
+        return await running;
+    }
+
     /// <summary>Replaces the limits, from the next step on.</summary>
     internal void SetLimits(LoopLimits changed)
     {

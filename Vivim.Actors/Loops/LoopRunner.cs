@@ -76,9 +76,15 @@ internal sealed class LoopRunner(
     public void Fork(object key, Func<CancellationToken, Task> work)
     {
         if (forks.GetValueOrDefault(key) is { IsCompleted: false }) return;
-        var fork = Task.Run(() => Guard(() => work(stop)), CancellationToken.None);
+        var fork = Task.Run(() => new ThreadTime(host.Usage.Spend).Measure(RunFork), CancellationToken.None);
         forks[key] = fork;
-        fork.ContinueWith(ended => forks.TryRemove(KeyValuePair.Create(key, ended)), TaskScheduler.Default);
+        fork.ContinueWith(ended => forks.TryRemove(KeyValuePair.Create(key, (Task)ended)), TaskScheduler.Default);
+
+        async Task<bool> RunFork()
+        {
+            await Guard(() => work(stop));
+            return true;
+        }
     }
 
     private static bool IsOutage(Exception failure) => failure
@@ -155,12 +161,7 @@ internal sealed class LoopRunner(
     private async Task BeginWork()
     {
         stop.ThrowIfCancellationRequested();
-        if (host.Usage.GetDelay() is { Ticks: > 0 } delay)
-        {
-            host.Usage.AddThrottled(delay);
-            await Task.Delay(delay, clock, stop);
-        }
-
+        await host.Usage.WaitForStep(stop);
         if (host.Limits.Priority is { } priority)
         {
             await turns.Take(holder, priority).WaitAsync(stop);

@@ -31,7 +31,8 @@ public readonly struct LoopStep
 
     /// <summary>
     /// Starts work that mostly waits, such as a dial, unless work with this key is under way. It outlasts the step, and
-    /// ends with the loop. If it throws, the loop has a fault.
+    /// ends with the loop. Its time on a thread counts against the owner's share.
+    /// If it throws, the loop has a fault.
     /// </summary>
     public void Fork(object key, Func<CancellationToken, Task> work) =>
         (runner ?? throw new InvalidOperationException("only a running loop can fork")).Fork(key, work);

@@ -22,7 +22,11 @@ public sealed class WorkerSection(SettingsReader reader, string type)
         MaxCpuPercent = (int)reader.Number(Key("max-cpu-percent"), 1, 100),
         Timeout = reader.Duration(Key("timeout"), Shortest, Longest),
         RetryPolicy = ReadRetry(),
+        OwnSettings = [.. Management.Essential.Tunables.Select(tunable => tunable.Name).Where(IsOwn)],
     };
+
+    /// <summary>Whether the operator has given the value that the type's workers get.</summary>
+    public bool IsOwn(string name) => reader.IsOperators(Key(name));
 
     /// <summary>Reads a job's schedule, which is named after the job.</summary>
     /// <param name="setting">The setting that holds the schedule's times.</param>

@@ -22,12 +22,8 @@ public sealed class SupervisionFeed(ActorSystem system)
     public async IAsyncEnumerable<SupervisionItem> Watch(
         SupervisionFilter filter, int last, string? node, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var questions = new NodeQuestions(
-            SupervisionWatch.Name,
-            count => new ReadSupervisionTail(count, filter),
-            (incarnation, after) => new ReadSupervision(incarnation, after, filter));
         var isFirst = true;
-        await foreach (var pages in new NodeFeed<SupervisionRead>(system, questions).Watch(last, cancellation))
+        await foreach (var pages in Open(filter).Watch(last, cancellation))
         {
             var logs = pages.Where(page => node is null || page.Node == node).Select(Items);
             var items = isFirst ? TimeOrder.Merge(logs, item => item.Event!.AtMs).TakeLast(last) : logs.SelectMany(log => log);
@@ -35,6 +31,18 @@ public sealed class SupervisionFeed(ActorSystem system)
             foreach (var item in items) yield return item;
         }
     }
+
+    /// <summary>Returns the newest events of all nodes that answer, merged by time.</summary>
+    public async Task<List<SupervisionItem>> Tail(SupervisionFilter filter, int last, CancellationToken cancellation)
+    {
+        var pages = await Open(filter).Tails(last, cancellation);
+        return [.. TimeOrder.Merge(pages.Select(Items), item => item.Event!.AtMs).TakeLast(last)];
+    }
+
+    private NodeFeed<SupervisionRead> Open(SupervisionFilter filter) => new(system, new NodeQuestions(
+        SupervisionWatch.Name,
+        count => new ReadSupervisionTail(count, filter),
+        (incarnation, after) => new ReadSupervision(incarnation, after, filter)));
 
     private static IEnumerable<SupervisionItem> Items(SupervisionRead page) =>
         [

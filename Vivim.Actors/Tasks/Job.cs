@@ -1,5 +1,14 @@
+using Vivim.Actors.Workers;
+
 namespace Vivim.Actors.Tasks;
 
 /// <summary>A named operation that a worker can run as a task.</summary>
 /// <param name="IsIdempotent">A second attempt with the same key does no harm. Otherwise an operator decides after a crash.</param>
-public sealed record Job(string Name, bool IsIdempotent);
+public sealed record Job(string Name, bool IsIdempotent)
+{
+    /// <summary>Whether an agent may run it, without an argument. A job that deletes something takes an approval.</summary>
+    public Permission Permission { get; init; } = Permission.Never;
+
+    /// <summary>The name of the <see cref="Sign"/> that it improves, if any.</summary>
+    public string Lowers { get; init; } = "";
+}

@@ -56,11 +56,15 @@ public sealed class TaskBook
     /// <inheritdoc cref="TaskBookState.Order"/>
     public WorkerOrdered Order { get; private set; } = WorkerOrdered.None;
 
+    /// <inheritdoc cref="TaskBookState.Tuning"/>
+    public WorkerTuned Tuning { get; private set; } = WorkerTuned.None;
+
     public TaskBookState State => new(
         Incarnation, EndedInOrder, Crashes, Done, Failed, [.. open.Values.OrderBy(task => task.Id, StringComparer.Ordinal)], [.. over],
         [.. schedules.Values])
     {
         Order = Order,
+        Tuning = Tuning,
     };
 
     /// <summary>Returns the open or retained task with this id, or null if there is none.</summary>
@@ -92,6 +96,9 @@ public sealed class TaskBook
                 break;
             case WorkerOrdered order:
                 Order = order;
+                break;
+            case WorkerTuned tuning:
+                Tuning = tuning;
                 break;
             case TaskBookSaved saved:
                 Load(saved.State);
@@ -135,6 +142,7 @@ public sealed class TaskBook
         foreach (var task in state.Over) over.AddLast(task);
         foreach (var schedule in state.Schedules) schedules.Add(schedule.Schedule.Name, schedule);
         Order = state.Order;
+        Tuning = state.Tuning;
         OpenBytes = state.Open.Sum(task => task.Size);
     }
 }

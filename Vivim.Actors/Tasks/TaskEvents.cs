@@ -37,6 +37,15 @@ public sealed record WorkerOrdered(bool IsRemoved, IReadOnlyList<WorkerSetting> 
     public static WorkerOrdered None { get; } = new(IsRemoved: false, Settings: [], By: "");
 }
 
+/// <summary>An agent's value for one of a worker's limits, or the end of its pause in Unix milliseconds.</summary>
+public sealed record TunedSetting(string Name, ulong Value, string By);
+
+/// <summary>All that agents have changed about a worker. Each event replaces the one before.</summary>
+public sealed record WorkerTuned(IReadOnlyList<TunedSetting> Settings) : ITaskEvent
+{
+    public static WorkerTuned None { get; } = new([]);
+}
+
 /// <summary>The complete state, which makes all earlier events unnecessary.</summary>
 public sealed record TaskBookSaved(TaskBookState State) : ITaskEvent;
 
@@ -57,4 +66,7 @@ public sealed record TaskBookState(
 {
     /// <summary>The order in force.</summary>
     public WorkerOrdered Order { get; init; } = WorkerOrdered.None;
+
+    /// <summary>What agents have changed.</summary>
+    public WorkerTuned Tuning { get; init; } = WorkerTuned.None;
 }

@@ -14,6 +14,9 @@ public sealed class PartMeters(ILogger log, TimeProvider clock)
     public ActivityMeter Get(string part, string activity) =>
         meters.GetOrAdd((part, activity), key => new ActivityMeter(key.Part, key.Activity, log, clock));
 
+    /// <summary>The meters so far.</summary>
+    public IEnumerable<ActivityMeter> All => meters.Values;
+
     /// <summary>Lists the outages for the public. Their causes stay out, since they may name paths and hosts.</summary>
     public IEnumerable<string> ListOutages() => meters.Values
         .Where(meter => meter.Outage.Problem is not null)

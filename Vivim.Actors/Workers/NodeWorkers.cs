@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka;
 using Akka.Actor;
 using Akka.Cluster;
@@ -23,9 +24,14 @@ public sealed class NodeWorkers
 
     private readonly ActorSystem system;
 
-    private NodeWorkers(ActorSystem system, WorkerRegistry registry, WorkerBus bus, IActorRef region)
+    /// <summary>By worker, the role of the node that it should run on.</summary>
+    private readonly ConcurrentDictionary<string, string> places;
+
+    private NodeWorkers(
+        ActorSystem system, WorkerRegistry registry, WorkerBus bus, IActorRef region, ConcurrentDictionary<string, string> places)
     {
         this.system = system;
+        this.places = places;
         Bus = bus;
         Registry = registry;
         Region = region;
@@ -63,6 +69,17 @@ public sealed class NodeWorkers
         CallWorker call, Func<ReadOnlyMemory<byte>, Task>? onOutput, CancellationToken cancellation) =>
         WorkerCalls.Run(system, Region, call, onOutput, cancellation);
 
+    /// <summary>
+    /// Has a movable worker run on a node while that is up. Tell every node, because any may be the one that places
+    /// workers. Each forgets it when it restarts.
+    /// </summary>
+    /// <param name="node">Empty for the worker's usual place.</param>
+    public void Place(string worker, string node)
+    {
+        if (node.Length == 0) places.TryRemove(worker, out _);
+        else if (Registry.TypeOf(worker) is { IsMovable: true }) places[worker] = NodeRoles.Host(node);
+    }
+
     /// <summary>Starts hosting workers.</summary>
     public static async Task<NodeWorkers> Host(ActorSystem system, WorkerRegistry registry, LoopRuntime loops)
     {
@@ -71,12 +88,13 @@ public sealed class NodeWorkers
         var bus = new WorkerBus(system, clock);
         var settings = new WorkerSettings(
             registry, turns, loops, bus, () => ShardRegions.WhileRunning(system, RegionName), clock, Random.Shared.NextDouble);
+        var places = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         var region = await ClusterSharding.Get(system).StartAsync(
             RegionName,
             id => PropsOf(id, settings),
             ClusterShardingSettings.Create(system).WithRole(NodeRoles.Node),
             new ShardPerEntity(message => message is IWorkerMessage worker ? worker.Worker : null),
-            new HomeAllocation(Cluster.Get(system), id => registry.HomeOf(id, NodeRoles.Host))
+            new HomeAllocation(Cluster.Get(system), id => places.GetValueOrDefault(id) ?? registry.HomeOf(id, NodeRoles.Host))
             {
                 IsBound = id => registry.HostOf(id) is not null,
             },
@@ -86,7 +104,7 @@ public sealed class NodeWorkers
         var wake = ids.Concat(registry.Scalable).Select(object (id) => new WakeWorker(id)).ToList();
         system.ActorOf(Props.Create(() => new EntityKeeper(region, wake, KeepInterval)), "worker-keeper");
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "workers-placed", () => Placed(region, ids));
-        return new NodeWorkers(system, registry, bus, region);
+        return new NodeWorkers(system, registry, bus, region, places);
     }
 
     /// <summary>

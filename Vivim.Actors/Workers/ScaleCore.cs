@@ -86,6 +86,10 @@ public sealed class ScaleCore(ScaleLimits limits)
         : count < limits.Least || count > limits.Most ? null
         : With(count, true, now, $"fixed by {by}");
 
+    /// <summary>Sets a count that the load may change again. Returns null if it is fixed, or out of bounds.</summary>
+    public ScaleRecorded? Suggest(int count, string by, long now) =>
+        State.IsFixed || count < limits.Least || count > limits.Most ? null : With(count, false, now, $"set by {by}");
+
     /// <summary>Removes a worker that has finished draining. Returns null if the worker was not draining.</summary>
     public ScaleRecorded? Retire(int partition, long now) => State.Draining.Contains(partition)
         ? State with { Draining = [.. State.Draining.Where(p => p != partition)], AtMs = now, Cause = $"partition {partition} has ended" }

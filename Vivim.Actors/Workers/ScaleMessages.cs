@@ -21,7 +21,11 @@ public sealed record ReadScale(string Worker) : IWorkerMessage;
 /// <param name="Worker">The worker type.</param>
 /// <param name="Count">The number of workers, or 0 to scale by load.</param>
 /// <param name="By">The requester.</param>
-public sealed record SetScale(string Worker, int Count, string By) : IWorkerMessage;
+public sealed record SetScale(string Worker, int Count, string By) : IWorkerMessage
+{
+    /// <summary>Whether the load goes on to change the number. Such a request is refused while the number is fixed.</summary>
+    public bool IsSuggestion { get; init; }
+}
 
 /// <summary>Answer to <see cref="ReadScale"/> and <see cref="SetScale"/>.</summary>
 /// <param name="Load">The mean load of the last sample, from 0 to 1.</param>

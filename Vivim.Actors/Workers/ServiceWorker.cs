@@ -29,6 +29,9 @@ public abstract class ServiceWorker
     /// <summary>The jobs that the worker can run.</summary>
     public virtual IReadOnlyList<Job> Jobs => [];
 
+    /// <summary>What agents may change about the worker.</summary>
+    public virtual Management Management => Management.Essential;
+
     /// <summary>The schedules of the worker's recurring jobs.</summary>
     public virtual IReadOnlyList<Schedule> Schedules => [];
 
@@ -64,7 +67,9 @@ public abstract class ServiceWorker
     public virtual Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken) =>
         throw new NothingDoneException("it takes no tasks");
 
-    /// <summary>Runs a call, and returns its answer. Calls overlap each other and everything else.</summary>
+    /// <summary>
+    /// Runs a call, and returns its answer. Calls overlap each other and everything else, within the worker's limits.
+    /// </summary>
     /// <param name="emit">Streams output to the caller. Nothing slows it down, so the job must bound its output.</param>
     public virtual Task<ReadOnlyMemory<byte>> Serve(
         CallWorker request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>

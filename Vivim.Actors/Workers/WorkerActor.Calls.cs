@@ -7,9 +7,10 @@ namespace Vivim.Actors.Workers;
 public sealed partial class WorkerActor
 {
     /// <summary>By caller, since each call has its own.</summary>
-    private readonly Dictionary<IActorRef, CancellationTokenSource> calls = [];
+    private readonly Dictionary<IActorRef, RunningCall> calls = [];
 
     private ulong endedCalls;
+    private long callBytes;
     private TimeSpan pastCallTime;
     private long callingSince;
 
@@ -18,7 +19,10 @@ public sealed partial class WorkerActor
 
     /// <summary>A restart waits for the running task, which may take minutes, so the calls go on until then.</summary>
     private bool HasRoom => calls.Count < settings.MaxOpenTasks
+        && (calls.Count == 0 || callBytes + core.Book.OpenBytes < config.MaxMemoryBytes)
         && (state == WorkerState.Running || (state == WorkerState.Stopping && attempt is not null && !isLeaving));
+
+    private sealed record RunningCall(CancellationTokenSource Cancellation, int Bytes);
 
     private sealed record CallOver(IActorRef Caller, string Job, CallUpdate Update)
         : INoSerializationVerificationNeeded, IDeadLetterSuppression;
@@ -50,21 +54,30 @@ public sealed partial class WorkerActor
         var caller = Context.Watch(Sender);
         var cancellation = new CancellationTokenSource();
         var serving = worker;
-        calls[caller] = cancellation;
-        Task.Run(() => Serve(serving, call, caller, cancellation.Token))
+        var timeout = config.Timeout;
+        calls[caller] = new RunningCall(cancellation, call.Request.Length);
+        callBytes += call.Request.Length;
+        Task.Run(() => Serve(serving, call, caller, timeout, cancellation.Token))
             .PipeTo(self, success: update => new CallOver(caller, call.Job, update));
     }
 
     private async Task<CallUpdate> Serve(
-        ServiceWorker serving, CallWorker call, IActorRef caller, CancellationToken cancellation)
+        ServiceWorker serving, CallWorker call, IActorRef caller, TimeSpan timeout, CancellationToken cancellation)
     {
+        using var time = new CancellationTokenSource(timeout, settings.Clock);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(time.Token, cancellation);
         try
         {
-            return new CallUpdate(CallStage.Done, await serving.Serve(call, Emit, cancellation));
+            return new CallUpdate(CallStage.Done, await loops.RunCall(() => serving.Serve(call, Emit, end.Token), end.Token));
         }
         catch (Exception e)
         {
             if (cancellation.IsCancellationRequested) return new CallUpdate(CallStage.Abandoned, Message: "cancelled");
+            if (time.IsCancellationRequested)
+            {
+                return new CallUpdate(CallStage.Failed, Message: $"the call has taken longer than {timeout}");
+            }
+
             log.Error(e, "the call {0} of worker {1} has failed", call.Job, Id);
             return new CallUpdate(CallStage.Failed, Message: $"the log of {settings.Registry.Host} has the cause");
         }
@@ -73,7 +86,7 @@ public sealed partial class WorkerActor
     }
 
     /// <summary>The job's continuations must not run on the actor's thread.</summary>
-    private void Cancel(IActorRef caller) => calls.GetValueOrDefault(caller)?.CancelAsync();
+    private void Cancel(IActorRef caller) => calls.GetValueOrDefault(caller)?.Cancellation.CancelAsync();
 
     private void OnCallOver(CallOver over)
     {
@@ -103,6 +116,7 @@ public sealed partial class WorkerActor
     private void EndCall(IActorRef caller, CallUpdate update)
     {
         if (calls.Count == 1) pastCallTime = CallTime;
+        callBytes -= calls[caller].Bytes;
         calls.Remove(caller);
         endedCalls++;
         Context.Unwatch(caller);

@@ -59,6 +59,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly WorkerSettings settings;
+    private readonly WorkerConfig configured;
     private readonly TaskCore core;
     private readonly LoopHost loops;
     private readonly string turnHolder;
@@ -84,7 +85,8 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         : base($"tasks-{id}", JournalGroup)
     {
         this.settings = settings;
-        config = settings.Registry.ConfigOf(id) ?? throw new ArgumentException($"there is no worker {id}", nameof(id));
+        configured = settings.Registry.ConfigOf(id) ?? throw new ArgumentException($"there is no worker {id}", nameof(id));
+        config = configured;
         worker = settings.Registry.Create(config);
         core = new TaskCore(id, GetTaskLimits(), worker.Jobs);
         loops = settings.Registry.TypeOf(id)!.GetLoopHost(settings.Loops, id);
@@ -147,6 +149,9 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         Command<ReadWorker>(_ => Sender.Tell(Report()));
         Command<RestartWorker>(OnRestart);
         Command<OrderWorker>(message => OnOrder(message.Order));
+        Command<TuneWorker>(OnTune);
+        Command<PauseOver>(_ => ResumeIfDue());
+        Command<ProbeWorker>(_ => Probe());
         Command<CrashWorker>(OnCrash);
         Command<RetireWorker>(_ => OnRetire());
         Command<FindTask>(find => Sender.Tell(new TaskAnswer(TaskRefusal.None, "", core.Book.Find(find.Id))));
@@ -252,7 +257,10 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
                 core.Book.Crashes,
                 endedCalls),
             [.. core.Book.Schedules],
-            [.. changes]);
+            [.. changes])
+        {
+            Controls = DescribeControls(),
+        };
     }
 
     /// <summary>The probe's finding, unless that would hide work which is not being done.</summary>

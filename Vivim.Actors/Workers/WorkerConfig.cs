@@ -33,7 +33,7 @@ public sealed record WorkerConfig
     /// <summary>The worker's weight, from 1 to 10, when workers compete for the node's turns.</summary>
     public int Priority { get; init; } = 5;
 
-    /// <summary>The maximum total size of open tasks. A task that would exceed it is refused.</summary>
+    /// <summary>The maximum total size of open tasks and running calls. Beyond it, tasks are refused and calls wait.</summary>
     public long MaxMemoryBytes { get; init; } = 16 << 20;
 
     /// <summary>
@@ -41,7 +41,7 @@ public sealed record WorkerConfig
     /// </summary>
     public int MaxCpuPercent { get; init; } = 100;
 
-    /// <summary>The timeout of a task, and also the duration of a lease.</summary>
+    /// <summary>The timeout of a task or a call, and also the duration of a lease.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The policy for failed tasks. Its pauses also apply between restarts of the worker.</summary>
@@ -49,6 +49,18 @@ public sealed record WorkerConfig
 
     /// <summary>The types whose workers must all be running before this worker starts.</summary>
     public IReadOnlyList<string> Dependencies { get; init; } = [];
+
+    /// <summary>The names of the tunable settings that the operator has given. No agent changes those.</summary>
+    public IReadOnlyList<string> OwnSettings { get; init; } = [];
+
+    /// <summary>Returns the value of a <see cref="Tunable"/>.</summary>
+    public ulong GetTunable(string name) => name switch
+    {
+        "priority" => (ulong)Priority,
+        "max-cpu-percent" => (ulong)MaxCpuPercent,
+        "timeout" => (ulong)Timeout.TotalMilliseconds,
+        _ => throw new WorkerConfigException(name, "", "a tunable setting"),
+    };
 
     /// <exception cref="WorkerConfigException">A field is invalid. The exception names the first invalid field.</exception>
     public void Validate()
@@ -84,7 +96,7 @@ public sealed record WorkerConfig
         Require(Dependencies.All(IsName), nameof(Dependencies), string.Join(", ", Dependencies), "names of worker types");
     }
 
-    /// <summary>Applies a proposal's setting. A pause moves the other one along, if they would be out of order.</summary>
+    /// <summary>Applies a proposal's or an agent's setting. A pause moves the other one along, if they would be out of order.</summary>
     internal WorkerConfig With(WorkerSetting setting)
     {
         var number = checked((int)setting.Value);

@@ -80,7 +80,11 @@ public enum HealthStatus
 
 /// <summary>What a probe has found.</summary>
 /// <param name="Message">A human-readable description.</param>
-public sealed record WorkerHealth(HealthStatus Status, string Message);
+public sealed record WorkerHealth(HealthStatus Status, string Message)
+{
+    /// <summary>The figures by which agents judge the worker, and their own acts on it.</summary>
+    public IReadOnlyList<Sign> Signs { get; init; } = [];
+}
 
 /// <summary>
 /// A worker's metrics. Task counts cover all incarnations, while times cover only those in this process.
@@ -115,7 +119,11 @@ public sealed record WorkerReport(
     WorkerHealth Health,
     WorkerMetrics Metrics,
     IReadOnlyList<ScheduleState> Schedules,
-    IReadOnlyList<WorkerChange> Changes) : IWorkerForm;
+    IReadOnlyList<WorkerChange> Changes) : IWorkerForm
+{
+    /// <summary>The worker's signs, and what agents may do to it.</summary>
+    public Protocol.V1.WorkerControls Controls { get; init; } = new();
+}
 
 /// <summary>Published on the node's event stream when a worker no longer runs on this node.</summary>
 public sealed record WorkerGone(string Worker) : INoSerializationVerificationNeeded;

@@ -12,6 +12,9 @@ public sealed record WorkerType(WorkerConfig Template, int Partitions, Func<Work
 
     public bool IsHostBound => Partitions == 0;
 
+    /// <summary>Whether its workers may run on any node.</summary>
+    public bool IsMovable => !IsHostBound && HomeOf is null;
+
     /// <summary>The partitions' numbers, which may have gaps. Null numbers them from 0, as a scaled type must.</summary>
     public IReadOnlyList<int>? Numbers { get; init; }
 

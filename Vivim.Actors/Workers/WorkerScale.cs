@@ -131,7 +131,9 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
     {
         log.Info("{0} wants {1} workers of type {2}", set.By, set.Count == 0 ? "as the load asks" : $"{set.Count}", type);
         var replyTo = Sender;
-        if (core.Set(set.Count, set.By, Now) is { } changed) Record(changed, () => replyTo.Tell(Report()));
+        var changed = set.IsSuggestion ? core.Suggest(set.Count, set.By, Now) : core.Set(set.Count, set.By, Now);
+        if (changed is not null) Record(changed, () => replyTo.Tell(Report()));
+        else if (set.IsSuggestion && core.State.IsFixed) replyTo.Tell(Report($"an operator or a proposal has fixed the number of {type}"));
         else replyTo.Tell(Report($"{set.Count} workers are not possible: {limits.Least} to {limits.Most}, or 0 to leave it to the load"));
     }
 

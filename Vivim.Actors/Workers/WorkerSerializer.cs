@@ -82,6 +82,16 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
             V1.OrderWorker.Parser,
             m => new V1.OrderWorker { Worker = m.Worker, Order = Write(m.Order) },
             m => new OrderWorker(m.Worker, Read(m.Order))),
+        Form<WorkerTuned, V1.Tuning>("worker-tuned/1", V1.Tuning.Parser, Write, Read),
+        Form<TuneWorker, V1.TuneWorker>(
+            "tune-worker/1",
+            V1.TuneWorker.Parser,
+            m => new V1.TuneWorker { Worker = m.Worker, Name = m.Name, Value = m.Value, By = m.By },
+            m => new TuneWorker(m.Worker, m.Name, m.Value, m.By)),
+        Form<TuneAnswer, V1.TuneAnswer>(
+            "tune-answer/1", V1.TuneAnswer.Parser, m => new V1.TuneAnswer { Refusal = m.Refusal }, m => new TuneAnswer(m.Refusal)),
+        Form<ProbeWorker, V1.Worker>(
+            "probe-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new ProbeWorker(m.Worker_)),
         Form<CrashWorker, V1.CrashWorker>(
             "crash-worker/1",
             V1.CrashWorker.Parser,
@@ -113,8 +123,8 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         Form<SetScale, V1.SetScale>(
             "set-scale/1",
             V1.SetScale.Parser,
-            m => new V1.SetScale { Worker = m.Worker, Count = m.Count, By = m.By },
-            m => new SetScale(m.Worker, m.Count, m.By)),
+            m => new V1.SetScale { Worker = m.Worker, Count = m.Count, By = m.By, IsSuggestion = m.IsSuggestion },
+            m => new SetScale(m.Worker, m.Count, m.By) { IsSuggestion = m.IsSuggestion }),
         Form<ScaleRecorded, V1.Scale>("scale/1", V1.Scale.Parser, Write, Read),
         Form<ScaleReport, V1.ScaleReport>(
             "scale-report/1",
@@ -190,6 +200,7 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         Over = { state.Over.Select(Write) },
         Schedules = { state.Schedules.Select(Write) },
         Order = Write(state.Order),
+        Tuning = state.Tuning.Settings.Count == 0 ? null : Write(state.Tuning),
     };
 
     private static TaskBookState Read(V1.TaskBook book) =>
@@ -198,7 +209,16 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
             [.. book.Over.Select(Read)], [.. book.Schedules.Select(Read)])
         {
             Order = book.Order is null ? WorkerOrdered.None : Read(book.Order),
+            Tuning = book.Tuning is null ? WorkerTuned.None : Read(book.Tuning),
         };
+
+    private static V1.Tuning Write(WorkerTuned tuning) => new()
+    {
+        Settings = { tuning.Settings.Select(one => new V1.TunedSetting { Name = one.Name, Value = one.Value, By = one.By }) },
+    };
+
+    private static WorkerTuned Read(V1.Tuning tuning) =>
+        new([.. tuning.Settings.Select(one => new TunedSetting(one.Name, one.Value, one.By))]);
 
     private static V1.Order Write(WorkerOrdered order) => new()
     {
@@ -233,6 +253,7 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
             Calls = report.Metrics.Calls,
         },
         Config = Write(report.Config),
+        Controls = report.Controls.CalculateSize() == 0 ? null : report.Controls,
         Schedules = { report.Schedules.Select(Write) },
         Changes =
         {
@@ -274,7 +295,10 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
             report.Metrics.Calls),
         [.. report.Schedules.Select(Read)],
         [.. report.Changes.Select(change =>
-            new WorkerChange((WorkerState)change.From, (WorkerState)change.To, change.AtMs, change.Cause))]);
+            new WorkerChange((WorkerState)change.From, (WorkerState)change.To, change.AtMs, change.Cause))])
+    {
+        Controls = report.Controls ?? new(),
+    };
 
     private static V1.Config Write(WorkerConfig config) => new()
     {

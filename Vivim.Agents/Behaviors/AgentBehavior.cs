@@ -5,7 +5,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Agents.Behaviors;
 
 /// <summary>
-/// What a kind of agent looks for, and the rules by which it decides without a model. Only its tools have effects.
+/// What a kind of agent looks for, and the rules by which it decides without a model. Only its tools act.
 /// One instance serves all agents of its kind on a node, so it must be thread-safe.
 /// </summary>
 internal abstract class AgentBehavior
@@ -18,6 +18,9 @@ internal abstract class AgentBehavior
     /// A level, if set, caps the agent's own.
     /// </summary>
     public abstract IReadOnlyList<AgentCapability> Capabilities { get; }
+
+    /// <summary>Whether an agent uses its account on the chain before it has a task.</summary>
+    public virtual bool ObservesWithAccount => true;
 
     /// <summary>
     /// Creates tools that act as an agent, without any I/O. An operator can grant them to agents of other kinds.

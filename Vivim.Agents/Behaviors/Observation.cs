@@ -9,6 +9,9 @@ internal sealed record Observation(IReadOnlyList<AgentTask> Tasks, IReadOnlyList
     /// <summary>What the behavior wants to remember, such as a position in the chain's events. A few KiB at most.</summary>
     public string Cursor { get; init; } = "";
 
+    /// <summary>Further tasks, which only a model can do. An agent without one skips them.</summary>
+    public IReadOnlyList<AgentTask> TasksForModel { get; init; } = [];
+
     /// <summary>Whether the next cycle should follow at once.</summary>
     public bool HasMore { get; init; }
 }

@@ -46,7 +46,9 @@ internal sealed class DefinitionWatch(
     public AgentProfile Create(AgentRecord record)
     {
         var section = reader.Open(record.Name, record.Definition?.Settings ?? []);
-        return factory.Create(reader.Read(section) with { Revision = record.Revision }, section);
+        var definition = reader.Read(section) with { Revision = record.Revision };
+        var isRestrained = record.IsAutomatic && definition.Autostart == Autostart.Public;
+        return factory.Create(isRestrained ? definition.Restrain() : definition, section);
     }
 
     private void Apply(AgentRecord record)

@@ -21,6 +21,7 @@ internal sealed class Voting(AgentTables tables, AgentRegistry registry)
         // A manual agent does not even deliberate without an approval.
         var voters = registry.ListCapable(tables, decision.Task.Capability)
             .Where(agent => agent == proposer || agent.Definition.Level != AutonomyLevel.Manual)
+            .Where(agent => tables.Keys.Find(agent.Name) is not null)
             .ToList();
         if (voters.Count < 2)
         {
@@ -30,7 +31,7 @@ internal sealed class Voting(AgentTables tables, AgentRegistry registry)
 
         foreach (var voter in voters)
         {
-            var key = Invariant.Present(tables.Keys.Find(voter.Name), "a running agent has a key").PublicKey;
+            var key = Invariant.Present(tables.Keys.Find(voter.Name), "a voter has a key").PublicKey;
             decision.Votes.Add(new AgentVote
             {
                 Agent = voter.Name,

@@ -16,6 +16,9 @@ internal static class LearningCore
     private const int PriorityPerPoint = 5;
     private const decimal ConfidencePerPoint = 0.02m;
 
+    /// <summary>Failures this old are forgotten, so that one long outage does not take a remedy away for good.</summary>
+    private const long FailureMemoryMs = TimeSpan.MillisecondsPerDay;
+
     /// <summary>Sets a decision's feedback. It replaces any earlier one, so that a decision counts once.</summary>
     public static void Rate(AgentRecord agent, Decision decision, DecisionFeedback feedback)
     {
@@ -31,10 +34,12 @@ internal static class LearningCore
     }
 
     /// <summary>Learns from a decision that is done or has failed.</summary>
-    public static void RecordOutcome(AgentRecord agent, Decision decision)
+    public static void RecordOutcome(AgentRecord agent, Decision decision, long nowMs)
     {
         var lesson = GetOrAddLesson(agent, decision);
-        lesson.Failures = decision.State == DecisionState.Done ? 0 : lesson.Failures + 1;
+        var isDone = decision.State == DecisionState.Done;
+        lesson.Failures = isDone ? 0 : CountFailures(lesson, nowMs) + 1;
+        lesson.FailedMs = isDone ? 0 : nowMs;
     }
 
     public static int AdjustPriority(AgentRecord agent, AgentTask task) => task.Priority
@@ -43,10 +48,10 @@ internal static class LearningCore
     /// <summary>
     /// Lessons only ever lower a confidence, so that no amount of praise widens what an agent does alone.
     /// </summary>
-    public static double AdjustConfidence(AgentRecord agent, Decision decision)
+    public static double AdjustConfidence(AgentRecord agent, Decision decision, long nowMs)
     {
         if (FindLesson(agent, decision) is not { } lesson) return decision.Confidence;
-        var points = Math.Max(0, -lesson.Score) + lesson.Failures;
+        var points = Math.Max(0, -lesson.Score) + CountFailures(lesson, nowMs);
 
         // In binary floating point, a result of exactly the threshold could land just above it.
         return (double)Math.Max(0, (decimal)decision.Confidence - (points * ConfidencePerPoint));
@@ -59,6 +64,9 @@ internal static class LearningCore
         { Good: true } => 1,
         _ => -1,
     };
+
+    private static uint CountFailures(AgentLesson lesson, long nowMs) =>
+        nowMs - lesson.FailedMs < FailureMemoryMs ? lesson.Failures : 0;
 
     private static AgentLesson? FindLesson(AgentRecord agent, Decision decision) => agent.Lessons.FirstOrDefault(
         lesson => lesson.Capability == decision.Task.Capability && lesson.Tool == (decision.Call?.Tool ?? ""));

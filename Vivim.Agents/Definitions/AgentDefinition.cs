@@ -2,6 +2,16 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Definitions;
 
+/// <summary>Where an agent runs without an operator's start.</summary>
+internal enum Autostart
+{
+    Off,
+    On,
+
+    /// <summary>On a node with a public URL, and there with <see cref="AgentDefinition.Restrain"/>.</summary>
+    Public,
+}
+
 /// <summary>One agent's settings. <c>agents.defaults</c> in hocon/vivim.conf explains each.</summary>
 internal sealed record AgentDefinition(string Name)
 {
@@ -48,6 +58,8 @@ internal sealed record AgentDefinition(string Name)
 
     public IReadOnlyList<NotificationKind> WakesOn { get; init; } = [];
 
+    public Autostart Autostart { get; init; }
+
     public int MaxSteps { get; init; } = 1;
 
     public int MaxTurns { get; init; }
@@ -64,6 +76,10 @@ internal sealed record AgentDefinition(string Name)
 
     /// <summary>Whether it must read its notifications to learn of them, and so gets only the unhandled ones.</summary>
     public bool PollsInbox => IsCustom && WakesOn.Count == 0;
+
+    /// <summary>Returns the definition of an agent that only proposes, and shows nothing to a model's provider.</summary>
+    public AgentDefinition Restrain() =>
+        this with { Level = Level < AutonomyLevel.Advisory ? Level : AutonomyLevel.Advisory, Model = Rules };
 
     /// <summary>Whether a name in the log is that of a grant's delegate, which no setting defines.</summary>
     public static bool IsDelegate(string name) => name.Length > MaxNameLength;

@@ -66,6 +66,7 @@ internal sealed class AgentSection(SettingsReader reader, string name)
             VoteTimeoutMs = (long)ReadDuration("vote-timeout").TotalMilliseconds,
             DelayMs = (long)ReadDuration("delay").TotalMilliseconds,
             WakesOn = ReadChoices("wakes-on", () => Events.Keys).ConvertAll(kind => Events[kind]),
+            Autostart = ReadAutostart(),
             MaxSteps = (int)reader.Number(Key("max-steps"), 1, 50),
             MaxTurns = (int)reader.Number(Key("max-turns"), 1, 1_000),
             DisplayName = ReadLine("display-name", Document.MaxNameLength) is { Length: > 0 } given ? given : name,
@@ -97,6 +98,13 @@ internal sealed class AgentSection(SettingsReader reader, string name)
 
     private TimeSpan ReadDuration(string setting) =>
         reader.Duration(Key(setting), TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(14));
+
+    private Autostart ReadAutostart() =>
+        reader.OneOf(Key("autostart"), "on", "off", "public", "true", "false", "yes", "no") switch
+        {
+            "public" => Autostart.Public,
+            _ => reader.Flag(Key("autostart")) ? Autostart.On : Autostart.Off,
+        };
 
     private string ReadModel()
     {

@@ -6,9 +6,13 @@ using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Sightings;
 using Vivim.Protocol;
 
 namespace Vivim.Agents.Health;
+
+/// <summary>A worker's configuration by the settings, and an instance that never runs.</summary>
+internal sealed record DeclaredWorker(WorkerConfig Config, ServiceWorker Worker);
 
 /// <summary>
 /// Reaches the workers and the <see cref="NodeEndpoint"/>s of all nodes. Refuses with NOT_READY until this node hosts
@@ -42,6 +46,8 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
             return new WorkerReading(id, report.State, report.Health.Status, cause, report.Metrics.InDoubt)
             {
                 TasksWaiting = report.Metrics.Waiting,
+                Node = report.Node,
+                Controls = report.Controls,
             };
         }
         catch (Exception e) when (e is AskTimeoutException or InvalidOperationException)
@@ -54,6 +60,72 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     /// <summary>Returns once the restart has begun.</summary>
     public Task RestartWorker(string id, string by, CancellationToken cancellation) =>
         workers.Value.Region.Ask<WorkerReport>(new RestartWorker(id, by), AnswerTimeout, cancellation);
+
+    /// <summary>Has a worker measure its signs now. A later reading has them.</summary>
+    public void Probe(string id) => workers.Value.Region.Tell(new ProbeWorker(id), ActorRefs.NoSender);
+
+    /// <summary>Returns what a worker declares, without asking it. Null if there can be no such worker.</summary>
+    public DeclaredWorker? Describe(string id) =>
+        workers.Value.Registry.ConfigOf(id) is { } config ? new(config, workers.Value.Registry.Create(config)) : null;
+
+    /// <exception cref="NothingDoneException">The worker refuses.</exception>
+    public async Task Tune(TuneWorker change, CancellationToken cancellation)
+    {
+        var answer = await workers.Value.Region.Ask<TuneAnswer>(change, AnswerTimeout, cancellation);
+        if (answer.Refusal.Length > 0) throw new NothingDoneException(answer.Refusal);
+    }
+
+    /// <summary>Sets the number of workers of a worker's type, and returns the former one.</summary>
+    /// <exception cref="NothingDoneException">The type does not scale so.</exception>
+    public async Task<int> Scale(string worker, int count, string by, CancellationToken cancellation)
+    {
+        if (workers.Value.Registry.TypeOf(worker) is not { Scale: not null, Name: var type })
+        {
+            throw new NothingDoneException($"the type of {worker} does not scale");
+        }
+
+        var region = workers.Value.Region;
+        var before = await region.Ask<ScaleReport>(new ReadScale(type), AnswerTimeout, cancellation);
+        var after = await region.Ask<ScaleReport>(new SetScale(type, count, by) { IsSuggestion = true }, AnswerTimeout, cancellation);
+        return after.Refusal.Length == 0 ? before.State.Count : throw new NothingDoneException(after.Refusal);
+    }
+
+    /// <summary>Begins to move a worker to a node or, with an empty name, back to its usual place.</summary>
+    /// <exception cref="NothingDoneException">The worker cannot run there.</exception>
+    public async Task Move(string worker, string node, CancellationToken cancellation)
+    {
+        if (workers.Value.Registry.TypeOf(worker) is not { IsMovable: true }) throw new NothingDoneException($"{worker} cannot move");
+        if (node.Length > 0) RequireUp(node);
+        await Task.WhenAll(
+            ListUp().Select(one => Request<bool>(one, NodeEndpoint.PlaceWorker, new Placement(worker, node), cancellation)));
+    }
+
+    /// <exception cref="NothingDoneException">The node is absent.</exception>
+    public Task<NodeUsage> ReadUsage(string node, CancellationToken cancellation)
+    {
+        RequireUp(node);
+        return Request<NodeUsage>(node, NodeEndpoint.MeasureUsage, "", cancellation);
+    }
+
+    /// <summary>Has all nodes tell other operators of some sightings, and returns the best tally that any has of each.</summary>
+    public async Task<List<Tally>> ExchangeSightings(IReadOnlyList<Sighting> own, CancellationToken cancellation)
+    {
+        var answers = await Task.WhenAll(ListUp().Select(Exchange));
+        return [.. answers.SelectMany(all => all).OrderByDescending(tally => tally.Power).DistinctBy(tally => (tally.Kind, tally.Subject))];
+
+        async Task<List<Tally>> Exchange(string node)
+        {
+            try
+            {
+                return await Request<List<Tally>>(node, NodeEndpoint.ExchangeSightings, Sighting.Encode(own), cancellation);
+            }
+            catch (WorkerRequestException)
+            {
+                // A silent node is an issue of its own.
+                return [];
+            }
+        }
+    }
 
     /// <summary>Has a worker run a job once for a key, and waits for its outcome.</summary>
     /// <exception cref="NothingDoneException">The worker refuses, or its attempt has failed. It may retry.</exception>
@@ -93,6 +165,13 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
             ? await Request<LinkAnswer>(node, type, other, cancellation)
             : new LinkAnswer(Problem: $"no node {node} is up; see: vivim nodes list");
 
+    private IEnumerable<string> ListUp() => nodes.Expected().Where(node => node.IsUp).Select(node => node.Name);
+
+    private void RequireUp(string node)
+    {
+        if (!ListUp().Contains(node)) throw new NothingDoneException($"no node {node} is up; there are: {string.Join(", ", ListUp())}");
+    }
+
     private async Task<NodeReading> ReadNode(string name, bool isUp, CancellationToken cancellation)
     {
         try
@@ -106,7 +185,7 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
         }
     }
 
-    private async Task<T> Request<T>(string node, string type, string argument, CancellationToken cancellation)
+    private async Task<T> Request<T>(string node, string type, object argument, CancellationToken cancellation)
     {
         var request = new WorkerMessage(
             Id: $"{Guid.NewGuid():n}",

@@ -5,7 +5,15 @@ using Vivim.Social.Messaging.Queries;
 namespace Vivim.Agents.Health;
 
 /// <summary>One reading of the whole cluster.</summary>
-internal sealed record ClusterMetrics(IReadOnlyList<NodeReading> Nodes, IReadOnlyList<WorkerReading> Workers);
+internal sealed record ClusterMetrics(IReadOnlyList<NodeReading> Nodes, IReadOnlyList<WorkerReading> Workers)
+{
+    /// <summary>The issues beyond the cluster, which this operator or others see.</summary>
+    public IReadOnlyList<NetworkIssue> Shared { get; init; } = [];
+
+    /// <summary>Finds the worker of a node that looks after a sign.</summary>
+    public WorkerReading? FindKeeper(string node, string sign) =>
+        Workers.FirstOrDefault(worker => worker.Node == node && worker.LooksAfter(sign));
+}
 
 /// <summary>A node that the cluster expects.</summary>
 /// <param name="IsUp">Whether it is a reachable member.</param>
@@ -75,4 +83,13 @@ internal sealed record WorkerReading(string Id, WorkerState? State, HealthStatus
 {
     /// <summary>The tasks that run, or wait for their turn or a retry.</summary>
     public int TasksWaiting { get; init; }
+
+    public string Node { get; init; } = "";
+
+    /// <summary>What the worker declares.</summary>
+    public Protocol.V1.WorkerControls Controls { get; init; } = new();
+
+    /// <summary>Whether it measures a sign, or has a job for it.</summary>
+    public bool LooksAfter(string sign) =>
+        Controls.Signs.Any(one => one.Name == sign) || Controls.Jobs.Any(job => job.Lowers == sign);
 }

@@ -3,8 +3,8 @@ using Vivim.Actors.Workers;
 namespace Vivim.Agents.Health;
 
 /// <summary>
-/// Finds the issues in successive readings, and tells lasting ones from transient ones (docs/guides/agents.md#the-network-health-agent).
-/// A deterministic core.
+/// Finds the issues in successive readings, and tells lasting ones from transient ones
+/// (docs/guides/operations-agent.md). A deterministic core.
 /// </summary>
 /// <param name="gracePeriod">How long supervision and redialling get to solve a problem by themselves.</param>
 /// <param name="emptyBlockInterval">The pause between the blocks of an idle chain, unless a node reports another.</param>
@@ -22,7 +22,9 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
         var ofNodes =
             metrics.Nodes.SelectMany(node => FindIssues(node, metrics)).Concat(FindStuckDeliveries(metrics)).ToList();
         var issues = ofNodes
-            .Concat(metrics.Workers.SelectMany(FindIssues).Where(issue => !ofNodes.Exists(cause => Explains(cause, issue))))
+            .Concat(metrics.Workers.SelectMany(
+                worker => FindIssues(worker).Where(issue => !ofNodes.Exists(cause => Explains(cause, worker, issue)))))
+            .Concat(metrics.Shared)
             .OrderBy(issue => issue.Kind)
             .ToList();
         firstSeen = issues.ToDictionary(issue => issue.Id, issue => firstSeen.GetValueOrDefault(issue.Id, now));
@@ -38,10 +40,11 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
             { State: null } => Create(IssueKind.WorkerSilent, "does not answer"),
             // Supervision never gives up, so a worker that cannot start alternates between these two states.
             { State: WorkerState.Failed or WorkerState.Restarting } => Create(IssueKind.WorkerFailed, "has failed"),
-            // Only a worker that a proposal has removed stays stopped.
+            // Only a worker that is removed or paused stays stopped.
             { State: WorkerState.Stopped } => null,
             { State: not WorkerState.Running } => Create(IssueKind.WorkerStuck, $"is {worker.State}".ToLowerInvariant()),
             { Health: HealthStatus.Unhealthy } => Create(IssueKind.WorkerUnhealthy, "is unhealthy"),
+            _ when SignCore.Diagnose(worker) is { } overLimit => overLimit,
             { Health: HealthStatus.Degraded } => Create(IssueKind.WorkerDegraded, "is degraded"),
             _ => null,
         };
@@ -55,16 +58,17 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
     }
 
     /// <summary>Whether a worker's issue is only a symptom of a node's. A restart would then remove no cause.</summary>
-    private static bool Explains(NetworkIssue cause, NetworkIssue symptom) => (cause.Kind, symptom.Kind) switch
+    private static bool Explains(NetworkIssue cause, WorkerReading worker, NetworkIssue symptom)
     {
-        (IssueKind.DiskLow or IssueKind.DiskReclaimable, IssueKind.WorkerDegraded) =>
-            symptom.Worker == WorkerJobs.GetGcWorker(cause.Node),
-        (IssueKind.BackupOverdue or IssueKind.BackupPending, IssueKind.WorkerDegraded)
-            or (IssueKind.BackupBlocked, IssueKind.WorkerFailed or IssueKind.WorkerUnhealthy or IssueKind.WorkerDegraded) =>
-            symptom.Worker == WorkerJobs.GetBackupWorker(cause.Node),
-        (_, IssueKind.WorkerDegraded) => cause.Peer.Length > 0 && symptom.Worker == WorkerJobs.GetDialWorker(cause.Node),
-        _ => false,
-    };
+        if (cause.Sign.Length == 0 || worker.Node != cause.Node || !worker.LooksAfter(cause.Sign)) return false;
+        return symptom.Kind switch
+        {
+            IssueKind.WorkerDegraded => true,
+            IssueKind.WorkerOverLimit => symptom.Sign == cause.Sign,
+            IssueKind.WorkerFailed or IssueKind.WorkerUnhealthy => cause.Kind == IssueKind.BackupBlocked,
+            _ => false,
+        };
+    }
 
     private static IEnumerable<NetworkIssue> FindIssues(WorkerReading worker)
     {
@@ -107,8 +111,12 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
             yield return Create(name, IssueKind.NodeNotReady, $"is not ready: {string.Join("; ", problems)}", SeeLog(name));
         }
 
-        if (metrics.LowDisk is { } disk) yield return NodeDiagnosisCore.Diagnose(name, disk);
-        var backupWorker = cluster.Workers.FirstOrDefault(worker => worker.Id == WorkerJobs.GetBackupWorker(name));
+        if (metrics.LowDisk is { } disk)
+        {
+            yield return NodeDiagnosisCore.Diagnose(name, disk, cluster.FindKeeper(name, Sign.MissingDisk));
+        }
+
+        var backupWorker = cluster.FindKeeper(name, Sign.BackupAge);
         if (metrics.Backups is { } backups && NodeDiagnosisCore.Diagnose(name, backups, backupWorker) is { } issue)
         {
             yield return issue;

@@ -16,12 +16,27 @@ internal sealed record NetworkIssue(IssueKind Kind, string Description)
     /// <summary>The other operator, for which messages wait.</summary>
     public string Operator { get; init; } = "";
 
+    /// <summary>The validator, post or chain that an issue beyond the cluster is about.</summary>
+    public string Topic { get; init; } = "";
+
+    /// <summary>The name of the workers' sign that shows the problem, if any.</summary>
+    public string Sign { get; init; } = "";
+
+    /// <summary>The worker's job that lowers the sign, if that is the remedy.</summary>
+    public string Job { get; init; } = "";
+
+    /// <summary>The share of a processor that the worker should get, if that is the remedy.</summary>
+    public ulong CpuPercent { get; init; }
+
+    /// <inheritdoc cref="Protocol.V1.Incident.Draft"/>
+    public string Draft { get; init; } = "";
+
     /// <summary>What an operator can do. It ends with a command.</summary>
     public string Advice { get; init; } = "";
 
-    /// <summary>What has the problem: a worker's id, a node's name, <c>PEER@NODE</c> or <c>OPERATOR@NODE</c>.</summary>
+    /// <summary>What has the problem: a worker's id, a node's name, a topic, <c>PEER@NODE</c> or <c>OPERATOR@NODE</c>.</summary>
     [JsonIgnore]
-    public string Subject => Peer + Operator is [_, ..] other ? $"{other}@{Node}" : Worker + Node;
+    public string Subject => Peer + Operator is [_, ..] other ? $"{other}@{Node}" : Worker + Node + Topic;
 
     /// <summary>Stays the same while the problem lasts.</summary>
     [JsonIgnore]
@@ -43,6 +58,7 @@ internal enum IssueKind
     DiskReclaimable,
     DiskLow,
     ChainStalled,
+    NetworkStalled,
     NodeBehind,
     BackupBlocked,
     BackupOverdue,
@@ -57,6 +73,9 @@ internal enum IssueKind
     DeliveryBlocked,
     WorkerSilent,
     WorkerStuck,
+    WorkerOverLimit,
     WorkerDegraded,
     TasksInDoubt,
+    ValidatorSilent,
+    SpamWave,
 }

@@ -14,28 +14,30 @@ internal static class NodeDiagnosisCore
     /// <summary>Less is not worth an act.</summary>
     private const long MinReclaimableBytes = 16 << 20;
 
-    public static NetworkIssue Diagnose(string node, LowDisk disk)
+    public static NetworkIssue Diagnose(string node, LowDisk disk, WorkerReading? keeper)
     {
+        var job = keeper?.Controls.Jobs.FirstOrDefault(one => one.Lowers == Sign.MissingDisk);
         var boundMiB = BitOperations.RoundUpToPowerOf2((ulong)(disk.FreeBytes >> 20) + 1);
         var description = $"node {node} has less than {boundMiB} MiB free on the disk of {disk.Folder}";
         return disk.ReclaimableBytes >= MinReclaimableBytes
             ? Create(
                 IssueKind.DiskReclaimable,
                 $"{description}, and its databases hold unused space",
-                $"run: vivim workers run {WorkerJobs.GetGcWorker(node)} {WorkerJobs.FreeSpace}")
+                job is null ? "see: vivim workers list" : $"run: vivim workers run {keeper?.Id} {job.Name}")
             : Create(
                 IssueKind.DiskLow,
                 description,
                 $"enlarge the disk, or free 1 GiB on it. To see what this node stores: du -sh {Quote(disk.Folder)}/*");
 
-        NetworkIssue Create(IssueKind kind, string what, string advice) => new(kind, what) { Node = node, Advice = advice };
+        NetworkIssue Create(IssueKind kind, string what, string advice) =>
+            new(kind, what) { Node = node, Sign = Sign.MissingDisk, Advice = advice };
     }
 
     /// <summary>Returns what is wrong with a node's backups, or null. A failed worker is an issue of its own.</summary>
     /// <param name="worker">Its backup worker, if that is known.</param>
     public static NetworkIssue? Diagnose(string node, BackupState backups, WorkerReading? worker)
     {
-        var id = WorkerJobs.GetBackupWorker(node);
+        var id = worker?.Id ?? "WORKER";
         var create = $"vivim backup create --on {node}";
         if (backups.Obstacle is { } obstacle)
         {
@@ -50,7 +52,7 @@ internal static class NodeDiagnosisCore
             : Create(IssueKind.BackupOverdue, overdue, $"run: {create}");
 
         NetworkIssue Create(IssueKind kind, string what, string advice) =>
-            new(kind, $"node {node} {what}") { Node = node, Advice = advice };
+            new(kind, $"node {node} {what}") { Node = node, Sign = Sign.BackupAge, Advice = advice };
     }
 
     public static NetworkIssue Diagnose(string node, CutLink link)
@@ -70,6 +72,7 @@ internal static class NodeDiagnosisCore
             {
                 Node = node,
                 Peer = link.Peer,
+                Sign = Sign.MissingPeers,
                 Advice = advice,
             };
     }
@@ -89,5 +92,6 @@ internal static class NodeDiagnosisCore
         };
     }
 
-    private static string Quote(string path) => $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    /// <summary>Quotes a path for a shell.</summary>
+    public static string Quote(string path) => $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

@@ -1,6 +1,10 @@
 using System.Text.Json;
 using Vivim.Actors.Health;
 using Vivim.Actors.Messaging;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Telemetry;
+using Vivim.Actors.Workers;
+using Vivim.Agents.Sightings;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Peers;
@@ -14,8 +18,11 @@ namespace Vivim.Agents.Health;
 /// <param name="Problem">Why the request is refused, or for a check, what is still wrong.</param>
 internal sealed record LinkAnswer(bool Changed = false, string? Problem = null);
 
+/// <inheritdoc cref="NodeWorkers.Place"/>
+internal sealed record Placement(string Worker, string Node);
+
 /// <summary>
-/// Serves one node's metrics, links and deliveries on the worker bus, because the agent may run on any other node.
+/// Serves one node's metrics, links, deliveries and sightings on the worker bus, because the agent may run on any other node.
 /// The bus hands over one request at a time, so none waits for a dial.
 /// </summary>
 /// <param name="peers">Null if the node has no transport.</param>
@@ -24,6 +31,9 @@ internal sealed class NodeEndpoint(
 {
     public const string TypeName = "node-health";
     public const string Measure = "measure";
+    public const string MeasureUsage = "measure_usage";
+    public const string PlaceWorker = "place_worker";
+    public const string ExchangeSightings = "exchange_sightings";
     public const string CheckLink = "check_link";
     public const string CheckDelivery = "check_delivery";
     public const string RestoreBan = "restore_ban";
@@ -37,17 +47,40 @@ internal sealed class NodeEndpoint(
     /// <summary>Anybody can name operators that do not exist, and each that is reported gets a decision.</summary>
     private const int MaxStuckDeliveries = 5;
 
+    public required PartMeters Meters { private get; init; }
+
+    public required Offered<NodeWorkers> Workers { private get; init; }
+
+    /// <summary>Null if the node has no link to other operators.</summary>
+    public required SightingTopic? Sightings { private get; init; }
+
     /// <summary>Returns the id under which a node's endpoint listens.</summary>
     public static string GetAddress(string node) => $"{TypeName}-{node}";
+
+    /// <summary>Makes a cause one short line.</summary>
+    public static string Shorten(string cause) => PrintableText.Of(cause, MaxCauseLength);
 
     /// <summary>Answers a request. Both payloads are JSON.</summary>
     public async Task<ReadOnlyMemory<byte>> Answer(WorkerMessage request, CancellationToken cancellation)
     {
-        if (request.Type == Measure) return JsonSerializer.SerializeToUtf8Bytes(await ReadMetrics(cancellation));
-        var subject = JsonSerializer.Deserialize<string>(request.Payload.Span) ?? "";
-        return JsonSerializer.SerializeToUtf8Bytes(request.Type is CheckDelivery or Remedy.RetryDelivery
-            ? await HandleDelivery(request.Type, subject, cancellation)
-            : HandleLink(request.Type, subject));
+        object answer = request.Type switch
+        {
+            Measure => await ReadMetrics(cancellation),
+            MeasureUsage => NodeUsage.Measure(Meters),
+            PlaceWorker => Place(Read<Placement>()),
+            ExchangeSightings => Sightings is null ? [] : await Sightings.Exchange(Sighting.Decode(Read<byte[]>()), cancellation),
+            CheckDelivery or Remedy.RetryDelivery => await HandleDelivery(request.Type, Read<string>(), cancellation),
+            _ => HandleLink(request.Type, Read<string>()),
+        };
+        return JsonSerializer.SerializeToUtf8Bytes(answer);
+
+        T Read<T>() => JsonSerializer.Deserialize<T>(request.Payload.Span)!;
+    }
+
+    private bool Place(Placement placement)
+    {
+        Workers.Value.Place(placement.Worker, placement.Node);
+        return true;
     }
 
     private async Task<NodeMetrics> ReadMetrics(CancellationToken cancellation)
@@ -138,8 +171,6 @@ internal sealed class NodeEndpoint(
         var cause = peer.Standing.Ban?.Reason ?? peer.Standing.LastError ?? "it has not said hello";
         return new CutLink(peer.Peer.Value, peer.WantedAt.Count > 0, ban, Shorten(cause));
     }
-
-    private static string Shorten(string cause) => PrintableText.Of(cause, MaxCauseLength);
 
     private static StuckDelivery Shorten(StuckDelivery stuck) =>
         stuck with { Operator = Shorten(stuck.Operator), Cause = Shorten(stuck.Cause) };

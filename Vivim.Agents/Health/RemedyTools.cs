@@ -8,20 +8,11 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Agents.Health;
 
 /// <summary>
-/// The remedies for workers, links and deliveries. Each acts only while its problem exists, so a late approval or a
+/// The remedies for links and deliveries. Each acts only while its problem exists, so a late approval or a
 /// second run does no harm.
 /// </summary>
 internal sealed class RemedyTools(ClusterAccess cluster)
 {
-    private static readonly JsonElement WorkerSchema = JsonElement.Parse("""
-        {
-          "type": "object",
-          "properties": { "worker": { "type": "string", "maxLength": 128 } },
-          "required": ["worker"],
-          "additionalProperties": false
-        }
-        """);
-
     private static readonly JsonElement LinkSchema = JsonElement.Parse("""
         {
           "type": "object",
@@ -40,21 +31,8 @@ internal sealed class RemedyTools(ClusterAccess cluster)
         }
         """);
 
-    /// <summary>Creates the tools for one agent.</summary>
-    public IEnumerable<Tool> Create(string agent) =>
+    public IEnumerable<Tool> Create() =>
     [
-        new Tool(
-            Remedy.RestartWorker,
-            "Restarts a failed or unhealthy worker, which keeps its tasks.",
-            WorkerSchema,
-            (arguments, _, cancellation) => RestartWorker(GetText(arguments, "worker"), agent, cancellation))
-        {
-            Effect = V1.ToolEffect.Compensable,
-            IsIdempotent = true,
-            TargetArgument = "worker",
-            Timeout = TimeSpan.FromSeconds(20),
-            Verify = VerifyWorker,
-        },
         CreateLinkTool(Remedy.ReconnectPeer, "Has a node dial a wanted peer now.") with { Verify = VerifyLink },
         CreateLinkTool(Remedy.LiftBan, "Lifts a node's automatic ban of a wanted peer, and dials the peer.") with
         {
@@ -74,7 +52,7 @@ internal sealed class RemedyTools(ClusterAccess cluster)
             Effect = V1.ToolEffect.Compensable,
             IsIdempotent = true,
             Timeout = TimeSpan.FromSeconds(20),
-            Verify = (arguments, cancellation) => Check(NodeEndpoint.CheckDelivery, arguments, cancellation),
+            Verify = (arguments, _, cancellation) => Check(NodeEndpoint.CheckDelivery, arguments, cancellation),
         },
     ];
 
@@ -85,26 +63,6 @@ internal sealed class RemedyTools(ClusterAccess cluster)
             IsIdempotent = true,
         };
 
-    private async Task<string> RestartWorker(string id, string agent, CancellationToken cancellation)
-    {
-        if (!(await cluster.ListWorkers(cancellation)).Contains(id))
-        {
-            throw new NothingDoneException($"there is no worker {id}; see: vivim workers list");
-        }
-
-        var issue = HealthCore.Diagnose(await cluster.ReadWorker(id, cancellation));
-        var needsRestart = issue?.Kind is IssueKind.WorkerFailed or IssueKind.WorkerUnhealthy;
-        if (needsRestart) await cluster.RestartWorker(id, $"the agent {agent}", cancellation);
-        return JsonSerializer.Serialize(new { changed = needsRestart });
-    }
-
-    private async Task<string?> VerifyWorker(JsonElement arguments, CancellationToken cancellation)
-    {
-        var worker = await cluster.ReadWorker(GetText(arguments, "worker"), cancellation);
-        if (worker is { State: WorkerState.Running, Health: HealthStatus.Healthy or HealthStatus.Degraded }) return null;
-        return HealthCore.Diagnose(worker)?.Description ?? $"worker {worker.Id} has not passed a health check yet";
-    }
-
     private async Task<string> ChangeLink(string type, JsonElement arguments, CancellationToken cancellation)
     {
         var answer = await AskAboutLink(type, arguments, cancellation);
@@ -112,7 +70,7 @@ internal sealed class RemedyTools(ClusterAccess cluster)
         return JsonSerializer.Serialize(new { changed = answer.Changed });
     }
 
-    private Task<string?> VerifyLink(JsonElement arguments, CancellationToken cancellation) =>
+    private Task<string?> VerifyLink(JsonElement arguments, JsonElement result, CancellationToken cancellation) =>
         Check(NodeEndpoint.CheckLink, arguments, cancellation);
 
     private async Task<string?> Check(string type, JsonElement arguments, CancellationToken cancellation)

@@ -6,8 +6,8 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Agents.Health;
 
 /// <summary>
-/// The remedies for a node's disk and backups. Each has a worker run its scheduled jobs early, and only while the problem
-/// exists. The jobs are durable tasks under the call's key, so a call that is repeated after its timeout waits for the same.
+/// The remedies for a node's disk and backups. Each runs the jobs that a worker declares for the sign, and only while the
+/// problem exists. The jobs are durable tasks under the call's key, so a call that is repeated after its timeout waits for the same.
 /// </summary>
 internal sealed class StorageTools(ClusterAccess cluster)
 {
@@ -26,12 +26,15 @@ internal sealed class StorageTools(ClusterAccess cluster)
             Remedy.CompactDatabases,
             "Gives the unused space in a node's databases back to its nearly full disk. It deletes no data.",
             V1.ToolEffect.Compensable,
-            WorkerJobs.FreeSpace),
+            [V1.AgentPermission.Alone]),
         CreateDiskTool(
             Remedy.DeleteExpired,
             "Deletes the unwanted files and expired messages of a node with a nearly full disk now, and compacts its databases.",
             V1.ToolEffect.Irreversible,
-            WorkerJobs.SweepContent, WorkerJobs.MessageUpkeep, WorkerJobs.FreeSpace),
+            [V1.AgentPermission.WithApproval, V1.AgentPermission.Alone]) with
+        {
+            FindApprovalReason = _ => "the act is irreversible",
+        },
 
         // It may displace the oldest backup, but only as the scheduled one should have done by now.
         new Tool(Remedy.MakeBackup, "Has a node make and test its overdue backup now.", NodeSchema, MakeBackup)
@@ -39,35 +42,36 @@ internal sealed class StorageTools(ClusterAccess cluster)
             Effect = V1.ToolEffect.Compensable,
             IsIdempotent = true,
             Timeout = TimeSpan.FromMinutes(3),
-            Verify = (arguments, cancellation) => Verify(GetNode(arguments), FindBackupIssue, cancellation),
+            Verify = (arguments, _, cancellation) => Verify(GetNode(arguments), FindBackupIssue, cancellation),
         },
     ];
 
     private static string GetNode(JsonElement arguments) => arguments.GetProperty("node").GetString()!;
 
     private static NetworkIssue? FindDiskIssue(string node, NodeMetrics metrics) =>
-        metrics.LowDisk is { } disk ? NodeDiagnosisCore.Diagnose(node, disk) : null;
+        metrics.LowDisk is { } disk ? NodeDiagnosisCore.Diagnose(node, disk, keeper: null) : null;
 
     /// <summary>It looks at the folder alone, as if the worker were idle.</summary>
     private static NetworkIssue? FindBackupIssue(string node, NodeMetrics metrics) => metrics.Backups is { } backups
-        ? NodeDiagnosisCore.Diagnose(node, backups, new WorkerReading("", WorkerState.Running, HealthStatus.Unknown, "", 0))
+        ? NodeDiagnosisCore.Diagnose(node, backups, new WorkerReading("WORKER", WorkerState.Running, HealthStatus.Unknown, "", 0))
         : null;
 
-    private Tool CreateDiskTool(string name, string description, V1.ToolEffect effect, params string[] jobs)
+    /// <param name="kinds">The kinds of job to run, in this order.</param>
+    private Tool CreateDiskTool(string name, string description, V1.ToolEffect effect, V1.AgentPermission[] kinds)
     {
         return new Tool(name, description, NodeSchema, Run)
         {
             Effect = effect,
             IsIdempotent = true,
             Timeout = TimeSpan.FromSeconds(20),
-            Verify = (arguments, cancellation) => Verify(GetNode(arguments), FindDiskIssue, cancellation),
+            Verify = (arguments, _, cancellation) => Verify(GetNode(arguments), FindDiskIssue, cancellation),
         };
 
         async Task<string> Run(JsonElement arguments, string key, CancellationToken cancellation)
         {
             var node = GetNode(arguments);
             var isLow = (await cluster.RequireMetrics(node, cancellation)).LowDisk is not null;
-            return await RunJobs(WorkerJobs.GetGcWorker(node), isLow ? jobs : [], key, cancellation);
+            return await RunJobs(node, Sign.MissingDisk, isLow ? kinds : [], key, cancellation);
         }
     }
 
@@ -82,18 +86,21 @@ internal sealed class StorageTools(ClusterAccess cluster)
 
         var issue = FindBackupIssue(node, metrics);
         if (issue?.Kind == IssueKind.BackupBlocked) throw new NothingDoneException(issue.ToLine());
-        return await RunJobs(
-            WorkerJobs.GetBackupWorker(node), issue is null ? [] : [WorkerJobs.CreateBackup], key, cancellation);
+        return await RunJobs(node, Sign.BackupAge, issue is null ? [] : [V1.AgentPermission.Alone], key, cancellation);
     }
 
-    private async Task<string> RunJobs(string worker, string[] jobs, string key, CancellationToken cancellation)
+    private async Task<string> RunJobs(
+        string node, string sign, V1.AgentPermission[] kinds, string key, CancellationToken cancellation)
     {
-        if (jobs.Length == 0) return JsonSerializer.Serialize(new { changed = false });
+        if (kinds.Length == 0) return JsonSerializer.Serialize(new { changed = false });
+        var worker = (await cluster.CollectMetrics(cancellation)).FindKeeper(node, sign)
+            ?? throw new NothingDoneException($"no worker of node {node} that looks after {sign} answers");
+        var jobs = kinds.SelectMany(kind => worker.Controls.Jobs.Where(job => job.Lowers == sign && job.Permission == kind));
         List<string> outcomes = [];
         foreach (var job in jobs)
         {
             // A backup's outcome goes on to list all that no backup holds.
-            var outcome = await cluster.RunJob(worker, job, key, cancellation);
+            var outcome = await cluster.RunJob(worker.Id, job.Name, key, cancellation);
             outcomes.Add(outcome[..Math.Min(outcome.Length, NodeEndpoint.MaxCauseLength)]);
         }
 

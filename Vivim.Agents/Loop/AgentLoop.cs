@@ -44,9 +44,10 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
 
         Observation? observation = null;
         if (observes && !Agent.Definition.IsOnDemand)
-            await Attempt(async () => observation = await Agent.Behavior.Observe(Agent.Context, memory.Cursor, cancellation));
+            await Attempt(async () => observation = await Observe(memory.Cursor, cancellation));
         var fetched = await runtime.Store.Read(tables => FetchTasks(tables, observation), cancellation);
         var queue = fetched.OrderByDescending(item => LearningCore.AdjustPriority(memory, item.Task)).ToList();
+        if (queue.Count > 0 && memory.IsStartUnlogged) await new Autostarter(runtime).LogStart(Agent.Name, cancellation);
 
         var isComplete = true;
         var isCutShort = false;
@@ -69,6 +70,14 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
         PrintableText.Of(string.Join(", ", items.DefaultIfEmpty("nothing")), MaxTraceLength);
 
     private static string Describe(Decision decision) => $"decision {decision.Id} is {KebabCase.Of($"{decision.State}")}";
+
+    private async Task<Observation> Observe(string cursor, CancellationToken cancellation)
+    {
+        var seen = await Agent.Behavior.Observe(Agent.Context, cursor, cancellation);
+        return seen.TasksForModel.Count > 0 && await reasoner.FindLackOfModel(Agent, cancellation) is null
+            ? seen with { Tasks = [.. seen.Tasks, .. seen.TasksForModel] }
+            : seen;
+    }
 
     private List<WorkItem> FetchTasks(AgentTables tables, Observation? observation) =>
     [

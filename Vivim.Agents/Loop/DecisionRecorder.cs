@@ -108,7 +108,7 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
         foreach (var proposal in proposals)
         {
             var decision = Agent.Draft(item.Task, proposal);
-            decision.Confidence = LearningCore.AdjustConfidence(memory, decision);
+            decision.Confidence = LearningCore.AdjustConfidence(memory, decision, tables.NowMs);
             if (decision.IsOpen()) Route(tables, decision);
             else tables.Decisions.Save(decision);
             proposal.Origin?.Decision = decision.Id;

@@ -135,7 +135,7 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
     /// <summary>Learns from the outcome, and rolls back an act that has failed its verification.</summary>
     private void Conclude(AgentTables tables, Decision decision)
     {
-        tables.Agents.Update(Agent.Name, record => LearningCore.RecordOutcome(record, decision));
+        tables.Agents.Update(Agent.Name, record => LearningCore.RecordOutcome(record, decision, tables.NowMs));
         if (decision is not { State: DecisionState.Failed, Undo: { } undo }) return;
         var rollback = Agent.DraftUndo(decision, undo, $"the act has not worked: {decision.Note}", tables.NowMs);
         tables.Decisions.Save(rollback);

@@ -45,8 +45,9 @@ internal sealed class ToolAttempt(AgentRuntime runtime, AgentProfile agent, Deci
             var tool = agent.Tools.Require(decision.Call.Tool);
             var arguments = agent.Tools.ParseArguments(tool.Name, decision.Call.Arguments);
             var result = await agent.Run(decision.Call, decision.Digest, () => Begin(cancellation), cancellation);
-            var undo = tool.Undo?.Invoke(arguments, JsonElement.Parse(result));
-            return await Verify(tool, arguments, cancellation) with { Result = result, Undo = undo };
+            var answer = tool is { Undo: null, Verify: null } ? default : JsonElement.Parse(result);
+            var undo = tool.Undo?.Invoke(arguments, answer);
+            return await Verify(tool, arguments, answer, cancellation) with { Result = result, Undo = undo };
         }
         catch (Exception e)
         {
@@ -72,15 +73,16 @@ internal sealed class ToolAttempt(AgentRuntime runtime, AgentProfile agent, Deci
         return hasAskedForPermit || failure is OperationCanceledException ? AttemptEnd.NotBegun : AttemptEnd.Failed;
     }
 
-    private async Task<AttemptOutcome> Verify(Tool tool, JsonElement arguments, CancellationToken cancellation)
+    private async Task<AttemptOutcome> Verify(
+        Tool tool, JsonElement arguments, JsonElement result, CancellationToken cancellation)
     {
         if (tool.Verify is not { } verify) return new AttemptOutcome(AttemptEnd.Done, "");
         var startedAt = runtime.Clock.GetTimestamp();
         try
         {
-            while (await verify(arguments, cancellation) is { } problem)
+            while (await verify(arguments, result, cancellation) is { } problem)
             {
-                if (runtime.Clock.GetElapsedTime(startedAt) >= tool.Timeout)
+                if (runtime.Clock.GetElapsedTime(startedAt) >= (tool.VerifyTimeout ?? tool.Timeout))
                 {
                     return new AttemptOutcome(AttemptEnd.Failed, problem);
                 }

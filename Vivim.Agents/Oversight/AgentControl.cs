@@ -61,12 +61,12 @@ public sealed class AgentControl : IEmergencyStop
     {
         await runtime.Guard.StorePending();
         await watch.Refresh(cancellation);
-        var agent = runtime.Registry.Require(name);
+        runtime.Registry.Require(name);
         await runtime.Keys.EnsureCreated(name, cancellation);
         await runtime.Store.Write(tables =>
         {
             tables.Agents.RequireNoStop();
-            if (tables.Agents.Get(name).Running) return;
+            if (tables.Agents.Get(name) is { Running: true, IsAutomatic: false }) return;
             tables.Agents.Update(name, record =>
             {
                 record.Running = true;
@@ -75,9 +75,11 @@ public sealed class AgentControl : IEmergencyStop
             });
             var identity = $"as {AgentKeys.FindDid(tables, name)}";
             tables.Log.Append(new() { Kind = DecisionLogKind.AgentStarted, Agent = name, By = by, Detail = identity });
+            tables.Agents.EndAutomatic(name);
         });
+        await watch.Refresh(cancellation);
         runtime.Region.Wake(name);
-        return await describer.DescribeOnceNamed(agent, cancellation);
+        return await describer.DescribeOnceNamed(runtime.Registry.Require(name), cancellation);
     }
 
     /// <summary>Stops an agent, and returns once it can begin no call.</summary>

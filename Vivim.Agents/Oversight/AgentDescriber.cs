@@ -68,6 +68,13 @@ internal sealed class AgentDescriber(AgentRuntime runtime, Reasoner reasoner, Pr
         var agent = DescribeStored(tables, profile.Name);
         var definition = profile.Definition;
         agent.Level = definition.Level;
+        if (definition.Autostart == Autostart.Public && tables.Agents.Get(profile.Name).IsAutomatic)
+        {
+            agent.Warnings.Add(
+                $"{profile.Name} has started by itself, so it only proposes, and asks no model. "
+                + $"For its own level and model: vivim agents start {profile.Name}");
+        }
+
         agent.Capabilities.AddRange(profile.Capabilities.Select(capability => capability.Clone()));
         agent.Instructions = definition.Instructions;
         agent.IntervalMs = (long)definition.Interval.TotalMilliseconds;

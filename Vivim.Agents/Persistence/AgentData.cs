@@ -1,4 +1,5 @@
 using Vivim.Actors.Stores;
+using Vivim.Agents.Incidents;
 using Vivim.Storage.Schemas;
 
 namespace Vivim.Agents.Persistence;
@@ -15,7 +16,8 @@ internal static class AgentData
         new Migration(3, TurnTable.Schema + TranscriptTable.Schema) { IsAdditive = true },
 
         // A program that does not know the segments would find a log with gaps.
-        new Migration(4, SegmentTable.Schema + AnchorTable.SequenceIndex));
+        new Migration(4, SegmentTable.Schema + AnchorTable.SequenceIndex),
+        new Migration(5, IncidentTable.Schema) { IsAdditive = true });
 
     public static readonly PartTables Tables = new(
         "agents",
@@ -24,7 +26,7 @@ internal static class AgentData
         [
             "agent_log", "agent_decision", "agent_state", "agent_stop", "agent_key", "agent_assignment", "agent_anchor",
             "agent_grant", "agent_request", "agent_transaction", "agent_turn", "agent_segment", "agent_segment_agent",
-            "agent_baseline",
+            "agent_baseline", "agent_incident",
         ])
     {
         Bound = "decision-log.keep",

@@ -72,13 +72,30 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
             : throw ErrorReason.AgentsStopped.Because($"the agent {name} is stopped");
     }
 
-    /// <summary>Stops an agent if it is running, and logs that.</summary>
+    /// <summary>Stops an agent if it is running, and logs that. Either way, it no longer starts by itself.</summary>
     public void Stop(string name, string by, string reason)
     {
-        if (!Get(name).Running) return;
-        Update(name, record => record.Running = false);
+        var before = Get(name);
+        if (!before.Running && AgentDefinition.IsDelegate(name)) return;
+        Update(name, record =>
+        {
+            record.Running = false;
+            record.WasStopped = true;
+        });
+        if (!before.Running) return;
         log.Append(new() { Kind = DecisionLogKind.AgentStopped, Agent = name, By = by, Detail = reason });
+        EndAutomatic(name);
     }
+
+    /// <summary>
+    /// Ends an automatic run, after the entry in the log that says why. The new revision lifts the run's restrictions.
+    /// </summary>
+    public void EndAutomatic(string name) => Update(name, record =>
+    {
+        if (record.IsAutomatic && !record.IsStartUnlogged) record.Revision = log.Head.Sequence;
+        record.IsAutomatic = false;
+        record.IsStartUnlogged = false;
+    });
 
     /// <summary>Stores a stop late. Every node does so, and none may overrule a start or resume that has come since.</summary>
     public void StorePending(PendingStop stop)

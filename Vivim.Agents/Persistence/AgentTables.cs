@@ -1,3 +1,4 @@
+using Vivim.Agents.Incidents;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Agents.Persistence;
@@ -31,6 +32,8 @@ internal sealed class AgentTables(Sql sql, TimeProvider clock)
     public TransactionTable Transactions => new(sql, NowMs);
 
     public TurnTable Turns => new(sql, NowMs);
+
+    public IncidentTable Incidents => new(sql, NowMs);
 
     public TranscriptTable Transcripts => new(sql);
 }

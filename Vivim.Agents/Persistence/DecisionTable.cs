@@ -165,6 +165,21 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
         ];
     }
 
+    /// <summary>Lists the decisions with a call that some tasks have had within a time, oldest first.</summary>
+    public List<Decision> ListActs(IEnumerable<string> tasks, long fromMs, long untilMs) =>
+    [
+        .. tasks
+            .SelectMany(task => Select(
+                $"task = @p0 AND tool <> '' AND updated_ms >= @p1 ORDER BY id LIMIT {BatchSize}", task, fromMs))
+            .Where(decision => decision.CreatedMs <= untilMs)
+            .OrderBy(decision => decision.Id),
+    ];
+
+    /// <summary>Lists the newest calls of a tool that await approval, and have changed since a time.</summary>
+    public List<Decision> ListProposed(string tool, long fromMs) => Select(
+        $"{IsOpen} AND state = @p0 AND tool = @p1 AND updated_ms >= @p2 ORDER BY due_ms DESC LIMIT {BatchSize}",
+        (int)DecisionState.AwaitingApproval, tool, fromMs);
+
     /// <summary>Lists an agent's decisions on a target, oldest first.</summary>
     public List<Decision> ListOnTarget(string agent, string target) =>
         Select("target <> '' AND target = @p0 AND d.agent = @p1 ORDER BY id", Hash(target), agent);

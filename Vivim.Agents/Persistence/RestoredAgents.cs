@@ -36,8 +36,9 @@ internal static class RestoredAgents
     {
         if (tables.Log.Head.Sequence > 0) tables.Log.Append(new() { Kind = DecisionLogKind.Restored });
 
-        // The stop silences people's assistants too, which is needless where no agent has ever run.
-        if (tables.Log.HasAgents() || tables.Agents.List().Any(agent => agent.Running)) StopAgents(tables);
+        // The stop silences people's assistants too, which is needless where no agent has ever had a task.
+        var hasStarted = tables.Agents.List().Exists(agent => agent is { Running: true, IsStartUnlogged: false });
+        if (tables.Log.HasAgents() || hasStarted) StopAgents(tables);
 
         // A grant may have been revoked since.
         while (tables.Grants.ListLive(endsByMs: long.MaxValue) is [_, ..] grants)

@@ -162,6 +162,11 @@ internal sealed class AgentProfile(
         return new ToolCall { Tool = call.Tool, Arguments = arguments.ToJsonString() };
     }
 
+    /// <summary>Returns why a valid call needs a person at every level, or null.</summary>
+    public string? FindApprovalReason(ToolCall call) => Tools.Names.Contains(call.Tool)
+        ? Tools.Require(call.Tool).FindApprovalReason?.Invoke(ParseArguments(call))
+        : null;
+
     public bool IsCritical(ToolCall call) => definition.CriticalTools.Contains(call.Tool);
 
     /// <summary>Whether two tools contradict each other on the same target.</summary>

@@ -71,6 +71,7 @@ internal sealed class ApprovalGate(AgentTables tables, AgentProfile agent)
         if (tables.Decisions.FindObjection(decision) is { } objection)
             return $"a person has objected to the same act in decision {objection.Id}";
         if (AutonomyCore.FindApprovalReason(decision) is { } reason) return reason;
+        if (agent.FindApprovalReason(decision.Call) is { } guard) return guard;
         if (agent.IsCritical(decision.Call) && decision.Votes.Count == 0) return "the tool has become critical";
         var limit = agent.Definition.MaxActsPerHour;
         var acts = AutonomyCore.CountActs(tables.Agents.Get(agent.Name), tables.NowMs);

@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
 using Vivim.Agents.Ai.Secrets;
 using Vivim.Agents.Archive;
@@ -95,6 +96,8 @@ internal sealed class AgentWiring
     {
         var anchorer = new LogAnchorer(Runtime, chain);
         await anchorer.DetectRestore(cancellation);
+        await new Autostarter(Runtime).Apply(isPublic: PublicUrl.Read(node.Settings) is not null, cancellation);
+        await definitions.Refresh(cancellation);
         await ClusterSharding.Get(node.System).StartAsync(
             AgentRegion.Name,
             name => AgentDefinition.IsDelegate(name)

@@ -22,7 +22,8 @@ internal sealed class BackupWorker(NodeBackups backups, TimeProvider clock, ILog
     private long nextLook;
     private int failures;
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new(Create, IsIdempotent: true)];
+    public override IReadOnlyList<Job> Jobs { get; } =
+        [new(Create, IsIdempotent: true) { Permission = Permission.Alone, Lowers = Sign.BackupAge }];
 
     public override IReadOnlyList<Schedule> Schedules => [backups.Settings.Schedule];
 
@@ -57,7 +58,10 @@ internal sealed class BackupWorker(NodeBackups backups, TimeProvider clock, ILog
         if (backups.Keys.Problem is { } unsealed) health += $"; it cannot hold the keys: {unsealed}";
         var isDegraded = age > backups.Settings.OldAfter || newest?.FilesLeftOut > 0
             || backups.Log.Problem is not null || backups.Keys.Problem is not null;
-        return Task.FromResult(new WorkerHealth(isDegraded ? HealthStatus.Degraded : HealthStatus.Healthy, health + LeftOut(newest)));
+        return Task.FromResult(new WorkerHealth(isDegraded ? HealthStatus.Degraded : HealthStatus.Healthy, health + LeftOut(newest))
+        {
+            Signs = [new(Sign.BackupAge, age.TotalHours, backups.Settings.OldAfter.TotalHours)],
+        });
     }
 
     private void LookIfDue(LoopStep step)

@@ -8,7 +8,9 @@ using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Merkle;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.Proofs;
@@ -123,6 +125,24 @@ public sealed class BlockQueries(
         using var turn = await reads.Next(caller, cancellation);
         var record = Stored(height);
         return (record, prove ? ProofBy(BlockHeader.OfBlock(record.Block), []) : null);
+    }
+
+    /// <summary>
+    /// Lists who has proposed or signed each held block of a range. It skips those of another set of validators.
+    /// </summary>
+    public async Task<List<List<PublicKey>>> ListSigners(
+        string caller, ValidatorSet set, ulong from, ulong to, CancellationToken cancellation)
+    {
+        using var turn = await scans.Next(caller, cancellation);
+        List<List<PublicKey>> signers = [];
+        foreach (var header in chain.ReadHeaders(from, to).Where(header => header.ValidatorSetHash == set.Hash))
+        {
+            if (chain.ReadSeal(header.Height) is not { } seal) continue;
+            var signatures = CommitCertificate.FromBytes(seal).Signatures;
+            signers.Add([header.Proposer, .. signatures.Select(signature => set[signature.ValidatorIndex].Key)]);
+        }
+
+        return signers;
     }
 
     /// <summary>A committed block as one of many, so that it delays no single read.</summary>

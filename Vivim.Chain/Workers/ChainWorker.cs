@@ -34,6 +34,8 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
     /// <summary>The node that the entity last answered from. Empty while the entity does not answer.</summary>
     public override string Node => node;
 
+    public override Management Management => Management.RestartOnly;
+
     /// <summary>How long the entity may take to answer; then what was sent to it may be lost.</summary>
     public TimeSpan AnswerLimit { get; init; } = TimeSpan.FromSeconds(3);
 

@@ -38,7 +38,16 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings,
     /// <summary>Answers <see cref="ReportStorage"/>.</summary>
     public DiskWatch? Watch { get; init; }
 
-    public override IReadOnlyList<Job> Jobs => [.. Schedules.Select(schedule => new Job(schedule.Job, IsIdempotent: true))];
+    public override IReadOnlyList<Job> Jobs =>
+    [
+        new(FreeSpace, IsIdempotent: true) { Permission = Permission.Alone, Lowers = Sign.MissingDisk },
+        new(Scrub, IsIdempotent: true) { Permission = Permission.Alone },
+        .. others.Select(job => new Job(job.Schedule.Job, IsIdempotent: true)
+        {
+            Permission = Permission.WithApproval,
+            Lowers = job.FreesDisk ? Sign.MissingDisk : "",
+        }),
+    ];
 
     public override IReadOnlyList<Schedule> Schedules => [settings.Schedule, settings.ScrubSchedule, .. others.Select(job => job.Schedule)];
 
@@ -70,9 +79,10 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings,
             return Task.FromResult(new WorkerHealth(HealthStatus.Unhealthy, string.Join("; ", damaged.Select(damage => damage.Message))));
         var free = files.Select(SqliteSpace.Measure).Sum(space => space.FreePages * space.PageSize);
         var left = new DriveInfo(folder).AvailableFreeSpace;
-        return Task.FromResult(left < LowBytes
+        var health = left < LowBytes
             ? new WorkerHealth(HealthStatus.Degraded, $"only {left >> 20} MiB are left on the disk")
-            : new WorkerHealth(HealthStatus.Healthy, $"{files.Count} files can be read, {free} bytes in them are free"));
+            : new WorkerHealth(HealthStatus.Healthy, $"{files.Count} files can be read, {free} bytes in them are free");
+        return Task.FromResult(health with { Signs = [new(Sign.MissingDisk, Math.Max(0, LowBytes - left) >> 20, Limit: 0)] });
     }
 
     private async Task<string> Free(CancellationToken cancellationToken)

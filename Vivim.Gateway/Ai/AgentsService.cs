@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vivim.Actors.Parts;
 using Vivim.Agents.Archive;
 using Vivim.Agents.Auditing;
+using Vivim.Agents.Incidents;
 using Vivim.Agents.Oversight;
 using Vivim.Gateway.Callers;
 using V1 = Vivim.Protocol.V1;
@@ -11,7 +12,8 @@ namespace Vivim.Gateway.Ai;
 /// <summary>vivim.v1.Agents. Its .proto file describes each call.</summary>
 internal sealed class AgentsService(
     Offered<AgentControl> control, Offered<AgentDefinitions> definitions, Offered<DecisionReview> review,
-    Offered<TaskAssignments> assignments, Offered<AgentAuditor> auditor, Offered<ArchiveReader> archive)
+    Offered<TaskAssignments> assignments, Offered<AgentAuditor> auditor, Offered<ArchiveReader> archive,
+    Offered<IncidentBook> incidents)
     : V1.Agents.AgentsBase
 {
     /// <summary>Room for the longest task in any script, even if JSON escapes every character.</summary>
@@ -43,6 +45,12 @@ internal sealed class AgentsService(
 
     public override Task<V1.EmergencyStop> ResumeAgents(V1.ResumeAgentsRequest request, ServerCallContext context) =>
         control.Value.Resume(context.Caller().Name);
+
+    public override Task<V1.ListIncidentsResponse> ListIncidents(V1.ListIncidentsRequest request, ServerCallContext context) =>
+        incidents.Value.List(request, context.CancellationToken);
+
+    public override Task<V1.Incident> GetIncident(V1.GetIncidentRequest request, ServerCallContext context) =>
+        incidents.Value.Get(request.Id, context.CancellationToken);
 
     public override Task<V1.ListDecisionsResponse> ListDecisions(
         V1.ListDecisionsRequest request, ServerCallContext context) =>

@@ -38,6 +38,8 @@ internal static class CallRights
         ["/vivim.v1.Agents/OverrideDecision"] = Operator,
         ["/vivim.v1.Agents/RateDecision"] = Operator,
         ["/vivim.v1.Agents/ReadDecisionLog"] = Operator,
+        ["/vivim.v1.Agents/ListIncidents"] = Admitted(OperatorRight.View),
+        ["/vivim.v1.Agents/GetIncident"] = Admitted(OperatorRight.View),
         ["/vivim.v1.Agents/AssignTask"] = Operator,
         ["/vivim.v1.Agents/GetAssignment"] = Operator,
         ["/vivim.v1.Agents/AuditAgents"] = Operator,

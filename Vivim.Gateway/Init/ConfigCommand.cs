@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Actors.Workers;
 using Vivim.Chain.Hosting;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
@@ -41,10 +42,10 @@ internal static class ConfigCommand
         return string.Join("\nWarning: ", [$"The settings are valid. {place} {network}", .. settings.ListWarnings()]);
     }
 
-    /// <summary>Lists the effective settings as HOCON, each with its source.</summary>
+    /// <summary>Lists the effective settings as HOCON, each with its source, which may be an agent.</summary>
     /// <param name="onlyGiven">Whether to omit the defaults.</param>
     public static string Show(SettingsReader reader, bool onlyGiven) =>
-        string.Join('\n', reader.Effective.Where(setting => !onlyGiven || setting.Source is not null).Select(Line));
+        string.Join('\n', TuningFile.Overlay(reader).Where(setting => !onlyGiven || setting.Source is not null).Select(Line));
 
     private static string Line(EffectiveSetting setting)
     {

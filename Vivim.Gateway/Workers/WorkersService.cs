@@ -34,6 +34,7 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
     {
         var report = await Ask<WorkerReport>(new ReadWorker(request.WorkerId), context.CancellationToken);
         var response = new V1.ShowWorkerResponse { Worker = WorkerMessageForms.Of(report), Config = WorkerMessageForms.Of(report.Config) };
+        response.Controls = report.Controls;
         response.Schedules.AddRange(report.Schedules.Select(WorkerMessageForms.Of));
         response.Changes.AddRange(report.Changes.Select(WorkerMessageForms.Of));
         return response;
@@ -44,9 +45,11 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         var by = context.Caller().Name;
         if (request.Reset)
         {
+            var untune = new TuneWorker(request.WorkerId, TuneWorker.Everything, TuneWorker.Reset, by);
+            await Ask<TuneAnswer>(untune, context.CancellationToken);
             var order = new OrderWorker(request.WorkerId, WorkerOrdered.None with { By = by });
             var reset = await Ask<WorkerReport>(order, context.CancellationToken);
-            // Dropping an order has begun the restart.
+            // Dropping an order or a pause has begun the restart.
             if (reset.State is WorkerState.Starting or WorkerState.Stopping)
             {
                 return new V1.RestartWorkerResponse { Worker = WorkerMessageForms.Of(reset) };

@@ -305,6 +305,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason NoCapableAgent =
         Row(StatusCode.FailedPrecondition, "start an agent that has the capability");
     public static readonly ErrorReason DecisionUnknown = Row(StatusCode.NotFound, "take the id of a decision in the log");
+    public static readonly ErrorReason IncidentUnknown = Row(StatusCode.NotFound, "take the id of one of the last 1,000 incidents");
     public static readonly ErrorReason DecisionConflict =
         Row(StatusCode.FailedPrecondition, "read the decision again: its state or its digest does not permit this");
 

@@ -38,6 +38,9 @@ public sealed class SigningDomain
     /// <summary>For an agent's vote on a critical decision (docs/spec/decision-log.md).</summary>
     public static readonly SigningDomain AgentVote = new("vivim/agent-vote/v1");
 
+    /// <summary>For what an operator's agent reports in a validator's name (docs/spec/sightings.md).</summary>
+    public static readonly SigningDomain Sightings = new("vivim/sightings/v1");
+
     /// <summary>For an entry of a circle's log (docs/spec/messages.md).</summary>
     public static readonly SigningDomain CircleEntry = new("vivim/circle-entry/v1");
 

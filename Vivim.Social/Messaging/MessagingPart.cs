@@ -91,7 +91,7 @@ public sealed class MessagingPart : INodePart
         node.Offers.Add<IArrivals>(server.Arrivals);
         node.Offers.Add<IMessaging>(node.Offers.Add(server.Messaging));
         node.Offers.Add<IMessenger>(new DelegateMessenger(server.Messaging, node.Offers.Require<IChain>(), node.Clock));
-        node.GcJobs.Add(new GcJob(settings.Upkeep, server.Prune));
+        node.GcJobs.Add(new GcJob(settings.Upkeep, server.Prune) { FreesDisk = true });
     }
 
     private static MessageHost CreateHost(PartContext node, TotalQuota total) => new(

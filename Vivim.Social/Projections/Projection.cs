@@ -79,10 +79,12 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
         // A worker is asked as soon as it starts, and a small state is copied a moment later.
         for (var waited = TimeSpan.Zero; Lag is null && waited < ReportPatience; waited += ReportPoll)
             await Task.Delay(ReportPoll, clock, cancellation);
-        return Lag is { } lag
-            ? new WorkerHealth(
-                lag > source.CountHeights(TolerableLag) ? HealthStatus.Degraded : HealthStatus.Healthy, $"{lag} heights behind the chain")
-            : new WorkerHealth(HealthStatus.Degraded, "is being built from the state");
+        if (Lag is not { } lag) return new WorkerHealth(HealthStatus.Degraded, "is being built from the state");
+        var limit = source.CountHeights(TolerableLag);
+        return new WorkerHealth(lag > limit ? HealthStatus.Degraded : HealthStatus.Healthy, $"{lag} heights behind the chain")
+        {
+            Signs = [new("heights-behind", lag, limit)],
+        };
     }
 
     protected abstract void Clear(FeedConnection feeds);

@@ -116,7 +116,10 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     public async Task<WorkerHealth> Report(CancellationToken cancellation)
     {
         var waiting = await store.ReadForWorker(TextTables.Waiting, cancellation);
-        return new WorkerHealth(waiting > TolerableWaiting ? HealthStatus.Degraded : HealthStatus.Healthy, $"{waiting} posts wait");
+        return new WorkerHealth(waiting > TolerableWaiting ? HealthStatus.Degraded : HealthStatus.Healthy, $"{waiting} posts wait")
+        {
+            Signs = [new("waiting-posts", waiting, TolerableWaiting)],
+        };
     }
 
     private static string GetWords(Document document, bool isProfile) =>

@@ -33,6 +33,10 @@ internal static class TestSettings
 
         // A node in the test's process has no place beside its data folder. Nodes in processes of their own keep the default.
         given.TryAdd("workers.backup.directory", "");
+
+        // A test that breaks something on purpose wants no repair. Nodes in processes of their own keep these defaults too.
+        given.TryAdd("agents.network-health.autostart", "off");
+        given.TryAdd("agents.moderation.autostart", "off");
         return NodeSettings.From(new SettingsReader(ReferenceFile, null, NoVariables, given, defaults), parts);
     }
 

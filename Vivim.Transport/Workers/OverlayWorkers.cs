@@ -34,7 +34,9 @@ internal sealed class DiscoveryWorker(Overlay overlay) : OverlayWorker(overlay)
 
     public override IReadOnlyList<Loop> Loops => [.. Overlay.ListDiscoveryLoops()];
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new("lookup", IsIdempotent: true)];
+    public override IReadOnlyList<Job> Jobs { get; } = [new("lookup", IsIdempotent: true) { Permission = Permission.Alone }];
+
+    public override Management Management => Management.Deferrable;
 
     /// <summary>A peer that is not found is no failure of this worker, so the task's outcome says so.</summary>
     public override async Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken)
@@ -85,7 +87,9 @@ internal sealed class NatTraversalWorker(Overlay overlay) : OverlayWorker(overla
 
     public override IReadOnlyList<Loop> Loops => [.. Overlay.ListNatLoops()];
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new("check", IsIdempotent: true)];
+    public override IReadOnlyList<Job> Jobs { get; } = [new("check", IsIdempotent: true) { Permission = Permission.Alone }];
+
+    public override Management Management => Management.Deferrable;
 
     public override async Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken)
     {

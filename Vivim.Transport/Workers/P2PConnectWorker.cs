@@ -34,6 +34,9 @@ internal sealed class P2PConnectWorker(WantedPeers wanted, Overlay overlay) : Se
         var errors = missing.Take(MaxNamed).Select(peer => book.StandingOf(peer).LastError ?? $"{peer} is being dialled");
         var summary = string.Join("; ", [$"{all.Count - missing.Count} of {all.Count} wanted peers are connected", .. errors]);
         if (overlay.Keeper is { } keeper) summary += $"; the degree is {keeper.Kept} of {keeper.Degree}";
-        return Task.FromResult(new WorkerHealth(missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, summary));
+        return Task.FromResult(new WorkerHealth(missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, summary)
+        {
+            Signs = [new(Sign.MissingPeers, missing.Count, Limit: 0)],
+        });
     }
 }

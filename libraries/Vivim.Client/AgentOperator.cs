@@ -92,6 +92,15 @@ public sealed class AgentOperator
         V1.ReadDecisionLogRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => agents.ReadDecisionLogAsync(request, o), cancellationToken);
 
+    /// <summary>Lists the incidents of the network-health agent, newest first.</summary>
+    public Task<V1.ListIncidentsResponse> ListIncidentsAsync(
+        V1.ListIncidentsRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => agents.ListIncidentsAsync(request, o), cancellationToken);
+
+    /// <summary>Returns one incident.</summary>
+    public Task<V1.Incident> GetIncidentAsync(V1.GetIncidentRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => agents.GetIncidentAsync(request, o), cancellationToken);
+
     /// <summary>Leases a task to the best running agent that has the capability.</summary>
     public Task<V1.AgentAssignment> AssignTaskAsync(
         V1.AssignTaskRequest request, CancellationToken cancellationToken = default) =>

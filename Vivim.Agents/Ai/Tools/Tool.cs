@@ -50,10 +50,16 @@ internal sealed record Tool(
     public Func<JsonElement, JsonElement, ToolCall?>? Undo { get; init; }
 
     /// <summary>
-    /// Takes a run's arguments, and returns what is still wrong, or null if the act has worked.
-    /// An agent asks repeatedly for up to <see cref="Timeout"/>, and then rolls the act back.
+    /// Takes a run's arguments and result, and returns what is still wrong, or null if the act has worked.
+    /// An agent asks repeatedly for up to <see cref="VerifyTimeout"/>, and then rolls the act back.
     /// </summary>
-    public Func<JsonElement, CancellationToken, Task<string?>>? Verify { get; init; }
+    public Func<JsonElement, JsonElement, CancellationToken, Task<string?>>? Verify { get; init; }
+
+    /// <summary>How long an act has to show that it has worked. If null, <see cref="Timeout"/>.</summary>
+    public TimeSpan? VerifyTimeout { get; init; }
+
+    /// <summary>Takes a call's arguments, and returns why it needs a person at every autonomy level, or null.</summary>
+    public Func<JsonElement, string?>? FindApprovalReason { get; init; }
 
     /// <summary>Each schema has a registry of its own, which fetches nothing.</summary>
     /// <exception cref="JsonSchemaException">The schema is invalid.</exception>

@@ -43,6 +43,8 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
     private readonly ConcurrentDictionary<Hash256, string> reasons = new();
     private volatile string status = "has not read the chain yet";
 
+    public override Management Management => Management.Deferrable;
+
     public override IReadOnlyList<Loop> Loops => [new(TypeName, Step)];
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>

@@ -28,6 +28,8 @@ internal sealed class RepuCalcWorker(
     private long computedVersion;
     private volatile string status = "has not read the chain yet";
 
+    public override Management Management => Management.Deferrable;
+
     public override IReadOnlyList<Loop> Loops => [new(TypeName, Step)];
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>

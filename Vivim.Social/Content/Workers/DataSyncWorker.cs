@@ -16,9 +16,14 @@ internal sealed class DataSyncWorker(Replication replication, ContentScrub scrub
     /// <summary>The job that verifies the node's files.</summary>
     public const string Scrub = "scrub";
 
+    private const string FilesLackingReplicas = "files-lacking-replicas";
     private const int NamedFiles = 3;
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new(Replicate, IsIdempotent: true), new(Scrub, IsIdempotent: true)];
+    public override IReadOnlyList<Job> Jobs { get; } =
+    [
+        new(Replicate, IsIdempotent: true) { Permission = Permission.Alone, Lowers = FilesLackingReplicas },
+        new(Scrub, IsIdempotent: true) { Permission = Permission.Alone },
+    ];
 
     public override IReadOnlyList<Schedule> Schedules => [settings.ReplicateSchedule, settings.ScrubSchedule];
 
@@ -32,7 +37,10 @@ internal sealed class DataSyncWorker(Replication replication, ContentScrub scrub
     }
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
-        Task.FromResult(new WorkerHealth(replication.Missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, Report()));
+        Task.FromResult(new WorkerHealth(replication.Missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, Report())
+        {
+            Signs = [new(FilesLackingReplicas, replication.Missing.Count, Limit: 0)],
+        });
 
     private string Report()
     {

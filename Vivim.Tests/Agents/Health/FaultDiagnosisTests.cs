@@ -2,13 +2,24 @@ using Vivim.Actors.Workers;
 using Vivim.Agents.Health;
 using Vivim.Chain.Queries;
 using Vivim.Social.Messaging.Queries;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Agents.Health;
 
 public sealed class FaultDiagnosisTests
 {
-    private static readonly WorkerReading Gc = new("gc-a", WorkerState.Running, HealthStatus.Degraded, "9 MiB are left", 0);
-    private static readonly WorkerReading Backup = Gc with { Id = "backup-a", Cause = "49 hours old" };
+    private static readonly WorkerReading Gc = new("gc-a", WorkerState.Running, HealthStatus.Degraded, "9 MiB are left", 0)
+    {
+        Node = "a",
+        Controls = new() { Jobs = { new V1.WorkerJob { Name = "free-space", Lowers = Sign.MissingDisk } } },
+    };
+
+    private static readonly WorkerReading Backup = Gc with
+    {
+        Id = "backup-a",
+        Cause = "49 hours old",
+        Controls = new() { Jobs = { new V1.WorkerJob { Name = "create", Lowers = Sign.BackupAge } } },
+    };
 
     private readonly HealthCore core = new(gracePeriod: TimeSpan.Zero, emptyBlockInterval: TimeSpan.FromSeconds(30));
 
@@ -21,7 +32,7 @@ public sealed class FaultDiagnosisTests
 
         var issue = Assert.Single(Analyze([Gc], new NodeMetrics { LowDisk = disk }));
 
-        Assert.Equal(tool, Remedy.Find(issue.Kind)?.Tool);
+        Assert.Equal(tool, Remedy.Find(issue)?.Tool);
         Assert.StartsWith("node a has less than 128 MiB free", issue.ToLine());
         Assert.EndsWith(command, issue.ToLine());
         Assert.Equal([issue], Analyze([Gc], new NodeMetrics { LowDisk = disk with { FreeBytes = 70 << 20 } }));
@@ -39,7 +50,7 @@ public sealed class FaultDiagnosisTests
 
         var issue = Assert.Single(Analyze([Backup with { State = state, TasksWaiting = waiting }], node));
 
-        Assert.Equal(tool, Remedy.Find(issue.Kind)?.Tool);
+        Assert.Equal(tool, Remedy.Find(issue)?.Tool);
         Assert.EndsWith(command, issue.ToLine());
     }
 
@@ -47,8 +58,9 @@ public sealed class FaultDiagnosisTests
     public void A_lost_peer_is_one_problem_although_it_degrades_a_worker()
     {
         var node = new NodeMetrics { CutLinks = [new CutLink("peer", IsWanted: true, BanKind.None, "refused")] };
+        var controls = new V1.WorkerControls { Signs = { new V1.WorkerSign { Name = Sign.MissingPeers, Value = 1 } } };
 
-        var issue = Assert.Single(Analyze([Gc with { Id = "p2pconnect-a" }], node));
+        var issue = Assert.Single(Analyze([Gc with { Id = "p2pconnect-a", Controls = controls }], node));
 
         Assert.EndsWith("refused; check that the peer runs at its address: vivim peers show peer", issue.ToLine());
     }
@@ -59,10 +71,10 @@ public sealed class FaultDiagnosisTests
         var stuck = new StuckDelivery("far", "no peer knows it", Peer: "", CanRetry: false);
         var isolated = new NodeMetrics { StuckDeliveries = [stuck] };
 
-        Assert.Null(Remedy.Find(Assert.Single(Analyze([], isolated)).Kind));
+        Assert.Null(Remedy.Find(Assert.Single(Analyze([], isolated))));
         var issue =
             Assert.Single(Analyze([], isolated, new NodeMetrics { StuckDeliveries = [stuck with { CanRetry = true }] }));
-        Assert.Equal(("far@b", "retry_delivery"), (issue.Subject, Remedy.Find(issue.Kind)?.Tool));
+        Assert.Equal(("far@b", "retry_delivery"), (issue.Subject, Remedy.Find(issue)?.Tool));
     }
 
     [Theory]

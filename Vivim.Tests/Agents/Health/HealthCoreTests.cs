@@ -41,36 +41,34 @@ public sealed class HealthCoreTests
     }
 
     [Theory]
-    [InlineData(WorkerState.Failed, HealthStatus.Healthy, 0, "restart_worker", 0.95)]
-    [InlineData(WorkerState.Running, HealthStatus.Unhealthy, 0, "restart_worker", 0.7)]
-    [InlineData(WorkerState.Running, HealthStatus.Degraded, 0, null, null)]
-    [InlineData(WorkerState.Running, HealthStatus.Healthy, 1, null, null)]
-    [InlineData(WorkerState.Stopping, HealthStatus.Unhealthy, 0, null, null)]
-    [InlineData(null, HealthStatus.Unknown, 0, null, null)]
+    [InlineData(WorkerState.Failed, HealthStatus.Healthy, 0, "restart_worker")]
+    [InlineData(WorkerState.Running, HealthStatus.Unhealthy, 0, "restart_worker")]
+    [InlineData(WorkerState.Running, HealthStatus.Degraded, 0, null)]
+    [InlineData(WorkerState.Running, HealthStatus.Healthy, 1, null)]
+    [InlineData(WorkerState.Stopping, HealthStatus.Unhealthy, 0, null)]
+    [InlineData(null, HealthStatus.Unknown, 0, null)]
     public void Only_a_failed_or_unhealthy_worker_is_restarted(
-        WorkerState? state, HealthStatus health, int tasksInDoubt, string? tool, double? confidence)
+        WorkerState? state, HealthStatus health, int tasksInDoubt, string? tool)
     {
         var issue = Assert.Single(Analyze(0, new WorkerReading("gc-a", state, health, "", tasksInDoubt)).Recent);
 
-        Assert.Equal(tool, Remedy.Find(issue.Kind)?.Tool);
-        Assert.Equal(confidence, Remedy.Find(issue.Kind)?.Confidence);
+        Assert.Equal(tool, Remedy.Find(issue)?.Tool);
     }
 
     [Theory]
-    [InlineData(true, nameof(BanKind.None), "reconnect_peer", 0.95)]
-    [InlineData(true, nameof(BanKind.Automatic), "lift_ban", 0.6)]
-    [InlineData(true, nameof(BanKind.Operator), null, null)]
-    [InlineData(false, nameof(BanKind.None), null, null)]
-    [InlineData(false, nameof(BanKind.Automatic), null, null)]
-    public void Only_a_link_that_the_operator_wants_is_repaired(bool isWanted, string ban, string? tool, double? confidence)
+    [InlineData(true, nameof(BanKind.None), "reconnect_peer")]
+    [InlineData(true, nameof(BanKind.Automatic), "lift_ban")]
+    [InlineData(true, nameof(BanKind.Operator), null)]
+    [InlineData(false, nameof(BanKind.None), null)]
+    [InlineData(false, nameof(BanKind.Automatic), null)]
+    public void Only_a_link_that_the_operator_wants_is_repaired(bool isWanted, string ban, string? tool)
     {
         var link = new CutLink("peer", isWanted, Enum.Parse<BanKind>(ban), "refused");
 
         var issue = Assert.Single(Analyze(new NodeMetrics { CutLinks = [link] }).Recent);
 
         Assert.Equal("peer@a", issue.Subject);
-        Assert.Equal(tool, Remedy.Find(issue.Kind)?.Tool);
-        Assert.Equal(confidence, Remedy.Find(issue.Kind)?.Confidence);
+        Assert.Equal(tool, Remedy.Find(issue)?.Tool);
     }
 
     [Fact]
@@ -90,7 +88,7 @@ public sealed class HealthCoreTests
         Assert.Equal(
             ["e NodeDown", "d NodeSilent", "c NodeNotReady", "b ChainStalled", "a NodeBehind"],
             issues.Select(issue => $"{issue.Subject} {issue.Kind}"));
-        Assert.All(issues, issue => Assert.Null(Remedy.Find(issue.Kind)));
+        Assert.All(issues, issue => Assert.Null(Remedy.Find(issue)));
     }
 
     [Fact]

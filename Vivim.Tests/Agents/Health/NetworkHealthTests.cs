@@ -6,7 +6,7 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Agents.Health;
 
-/// <summary>An autonomous agent looks after a real link. The node's own redial would come only after minutes.</summary>
+/// <summary>An agent looks after a real link. The node's own redial would come only after minutes.</summary>
 [SoakTest(SoakPart.Nodes)]
 public sealed class NetworkHealthTests : IAsyncLifetime
 {
@@ -35,7 +35,7 @@ public sealed class NetworkHealthTests : IAsyncLifetime
             ("workers.p2pconnect.retry.longest-pause", "600s"),
             ("network-health.grace-period", "1s"),
             ($"agents.{Name}.interval", "200ms"),
-            ($"agents.{Name}.level", "autonomous"));
+            ($"agents.{Name}.level", "advisory"));
         client = VivimClient.Connect(gateway.Grpc);
         await Eventually.Async(() => Task.FromResult(IsLinked));
         await Agents.StartAgentAsync(new() { Name = Name });
@@ -51,8 +51,9 @@ public sealed class NetworkHealthTests : IAsyncLifetime
 
     [Fact]
     [SystemTest(SystemPart.Ai)]
-    public async Task A_cut_link_is_repaired_alone_but_lifting_a_ban_needs_an_approval_and_can_be_undone()
+    public async Task A_cut_link_is_repaired_alone_and_so_is_a_ban_which_can_be_put_back()
     {
+        await Agents.DefineAgentAsync(new() { Name = Name, Settings = { ["level"] = "autonomous" } });
         await peer.Transport.Disconnect(Peers.Self, "cable pulled");
 
         var repair = await AwaitDecision("reconnect_peer", V1.DecisionState.Done);
@@ -62,10 +63,9 @@ public sealed class NetworkHealthTests : IAsyncLifetime
         var log = await Agents.ReadDecisionLogAsync(new() { Decision = repair.Id });
         Assert.Contains(log.Entries, entry => entry.Decision.State == V1.DecisionState.Started);
 
-        var lift = await ProvokeBan();
-        await AwaitReport($"problem: node local is cut off from peer {peer.Id} by an automatic ban: sent garbage");
-        await Approve(lift);
-        await AwaitDecision("lift_ban", V1.DecisionState.Done);
+        Assert.True(Peers.BanTemporarily(peer.Id, "sent garbage"));
+        var lift = await AwaitDecision("lift_ban", V1.DecisionState.Done);
+        Assert.EndsWith("by an automatic ban: sent garbage", lift.Task.Summary);
         Assert.True(IsLinked);
 
         await Agents.OverrideDecisionAsync(new() { Id = lift.Id });

@@ -1,10 +1,6 @@
 using System.Runtime.Versioning;
 using System.Text.Json;
-using Vivim.Actors.Health;
-using Vivim.Actors.Parts;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Health;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.V1;
 using Vivim.Social.Messaging.Entities;
@@ -36,7 +32,7 @@ public sealed class RealFaultTests : IDisposable
         var people = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => node.RegisterAsync()));
         using var log = new LogLines();
         var time = new FakeTimeProvider();
-        var behavior = CreateBehavior(node, TimeSpan.FromSeconds(15), log, time);
+        var behavior = TestHealth.CreateBehavior(node.Gateway.Node.Offers, TimeSpan.FromSeconds(15), log, time);
         await Eventually.ValueAsync(
             () => behavior.Observe(Agent, "", default), seen => seen.Report.Contains("no problems"), seen => seen.Report[1]);
         var firstHeight = node.Chain.State.Height;
@@ -134,7 +130,7 @@ public sealed class RealFaultTests : IDisposable
         var deliveries = node.Gateway.Node.Offers.Require<IDeliveries>();
         await Eventually.Async(async () => await deliveries.Check("far", default) is not null);
         using var log = new LogLines();
-        var behavior = CreateBehavior(node, TimeSpan.Zero, log, TimeProvider.System);
+        var behavior = TestHealth.CreateBehavior(node.Gateway.Node.Offers, TimeSpan.Zero, log, TimeProvider.System);
 
         var task = Assert.Single((await behavior.Observe(Agent, "", default)).Tasks);
         var call = Assert.Single(await behavior.Decide(Agent, task, default)).Call!;
@@ -143,18 +139,10 @@ public sealed class RealFaultTests : IDisposable
 
         Assert.Contains(log.Written, line => line.Contains("operator far are overdue", StringComparison.Ordinal));
         Assert.Equal("""{"changed":true}""", await tool.Run(arguments, "key", default));
-        Assert.StartsWith("the messages still wait: it is not connected", await tool.Verify!(arguments, default));
+        Assert.StartsWith("the messages still wait: it is not connected", await tool.Verify!(arguments, default, default));
         await store.Write(sql => RouteTable.Record(sql, "c", "far", sequence), default);
-        await Eventually.ValueAsync(() => tool.Verify(arguments, default), problem => problem is null, problem => problem!);
+        await Eventually.ValueAsync(() => tool.Verify(arguments, default, default), problem => problem is null, problem => problem!);
         Assert.Equal("""{"changed":false}""", await tool.Run(arguments, "key", default));
-    }
-
-    private static NetworkHealthBehavior CreateBehavior(CommunityNode node, TimeSpan grace, LogLines log, TimeProvider time)
-    {
-        var offers = node.Gateway.Node.Offers;
-        var cluster =
-            new ClusterAccess(offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(offers), TimeProvider.System);
-        return new NetworkHealthBehavior(cluster, new HealthCore(grace, TimeSpan.FromSeconds(30)), log, time);
     }
 
     private static Task<string?> AwaitProblemAsync(CommunityNode node) => Eventually.ValueAsync(

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
-using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Ai.Tools;
@@ -40,10 +39,7 @@ public sealed class RemedyToolsTests : IAsyncLifetime
             ("workers.gc.retry.longest-pause", "600s"),
             ("workers.p2pconnect.retry.first-pause", "600s"),
             ("workers.p2pconnect.retry.longest-pause", "600s"));
-        var clock = TimeProvider.System;
-        var cluster = new ClusterAccess(Offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(Offers), clock);
-        behavior = new NetworkHealthBehavior(
-            cluster, new HealthCore(TimeSpan.Zero, TimeSpan.FromSeconds(30)), NullLogger.Instance, clock);
+        behavior = TestHealth.CreateBehavior(Offers, TimeSpan.Zero, NullLogger.Instance, TimeProvider.System);
         await Eventually.ValueAsync(
             Observe, seen => seen.Report.Contains("no problems"), seen => string.Join('\n', seen.Report));
     }
@@ -64,7 +60,7 @@ public sealed class RemedyToolsTests : IAsyncLifetime
 
         await Repair(restart);
 
-        await AssertRefused("no worker gc-elsewhere", Proposal.CreateCall(restart.Tool, new { worker = "gc-elsewhere" }));
+        await AssertRefused("no figure gc-elsewhere/health", Proposal.CreateCall(restart.Tool, new { worker = "gc-elsewhere" }));
     }
 
     [Fact]
@@ -104,12 +100,12 @@ public sealed class RemedyToolsTests : IAsyncLifetime
 
     private async Task Repair(V1.ToolCall call)
     {
-        Assert.NotNull(await Verify());
-        Assert.Equal(Changed, await Run(call));
+        var result = JsonElement.Parse(await Run(call));
+        Assert.True(result.GetProperty("changed").GetBoolean());
         await Eventually.ValueAsync(Verify, problem => problem is null, problem => problem!);
         Assert.Equal(Unchanged, await Run(call));
 
-        Task<string?> Verify() => FindTool(call).Verify!(JsonElement.Parse(call.Arguments), default);
+        Task<string?> Verify() => FindTool(call).Verify!(JsonElement.Parse(call.Arguments), result, default);
     }
 
     private async Task AssertRefused(string cause, V1.ToolCall call) =>

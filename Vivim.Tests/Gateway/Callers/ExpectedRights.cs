@@ -115,7 +115,7 @@ internal sealed class ExpectedRights
             Workers: Restart
             """);
         Allow([Operator, "admitted to View"], """
-            Agents: ListAgents GetAgent ListDecisions GetDecision
+            Agents: ListAgents GetAgent ListDecisions GetDecision ListIncidents GetIncident
             Cluster: Show Status Leader ListNodes ListRisks ShowStorage
             Keys: ListApiKeys GetCostReport
             Peers: ListPeers ShowPeer

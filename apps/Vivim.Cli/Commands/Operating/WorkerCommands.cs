@@ -33,7 +33,7 @@ internal static class WorkerCommands
             async (operation, context, cancellationToken) => List(context.Terminal, await operation.ListAsync(cancellationToken))),
         Operate(
             vivim,
-            new Command("show", "Show a worker with its limits, schedules and last changes") { Worker },
+            new Command("show", "Show a worker with its signs, limits, jobs, schedules and last changes") { Worker },
             async (operation, context, cancellationToken) =>
                 Show(context.Terminal, await operation.ShowAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken))),
         Restart(vivim),
@@ -73,7 +73,7 @@ internal static class WorkerCommands
 
     private static Command Restart(CommandRunner vivim)
     {
-        var reset = new Option<bool>("--reset") { Description = "Also undo a proposal's removal or settings" };
+        var reset = new Option<bool>("--reset") { Description = "Also undo what proposals and agents have changed" };
         var command = new Command("restart", "Have a worker stop, after what it has begun, and start again") { Worker, reset };
         return Operate(vivim, command, async (operation, context, cancellationToken) =>
         {
@@ -190,6 +190,7 @@ internal static class WorkerCommands
     private static void Show(Terminal terminal, V1.ShowWorkerResponse answer)
     {
         var (worker, config) = (answer.Worker, answer.Config);
+        var controls = answer.Controls ?? new();
         var view = new
         {
             worker = View(worker),
@@ -219,10 +220,11 @@ internal static class WorkerCommands
             changes = answer.Changes
                 .Select(change => new { from = Word(change.From), to = Word(change.To), atMs = change.AtMs, cause = change.Cause })
                 .ToList(),
+            controls = AnswerOutput.JsonOf(controls),
         };
         terminal.Show(view, text =>
         {
-            text.Fields(Fields(worker, config));
+            text.Fields([.. Fields(worker, config), .. Fields(controls)]);
             if (answer.Schedules.Count > 0)
                 text.Table(
                     ["schedule", "job", "when", "missed runs", "next"],
@@ -250,6 +252,19 @@ internal static class WorkerCommands
             + $"less up to {config.JitterPercent} %"),
         ("depends on", config.Dependencies.Count == 0 ? "nothing" : string.Join(", ", config.Dependencies)),
     ];
+
+    private static IEnumerable<(string Name, object? Value)> Fields(V1.WorkerControls controls) =>
+    [
+        ("signs", Join(controls.Signs.Select(sign => $"{sign.Name} {sign.Value:0.#} (limit {sign.Limit:0.#})"))),
+        ("jobs", Join(controls.Jobs.Select(job => job.Name))),
+        ("tunable", Join(controls.Tunables.Select(tunable => $"{tunable.Name} {tunable.Value} ({Describe(tunable)})"))),
+    ];
+
+    private static string Describe(V1.WorkerTunable tunable) => tunable.FixedBy + tunable.TunedBy is [_, ..] by
+        ? $"set by {by}"
+        : $"{tunable.Least} to {tunable.Most}";
+
+    private static string Join(IEnumerable<string> items) => string.Join(", ", items.DefaultIfEmpty("none"));
 
     private static object View(V1.Worker worker) => new
     {

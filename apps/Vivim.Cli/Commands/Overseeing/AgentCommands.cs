@@ -21,6 +21,7 @@ internal static class AgentCommands
         DecisionCommands.Approve(vivim),
         DecisionCommands.Deny(vivim),
         DecisionCommands.Override(vivim),
+        IncidentCommand.Build(vivim),
         DecisionCommands.Log(vivim),
         DecisionCommands.Feedback(vivim),
         Assign(vivim),

@@ -24,6 +24,7 @@ internal static class DefinitionCommands
         ("max-acts-per-hour", "N", "Beyond this many acts in an hour, it asks"),
         ("approval-timeout", "TIME", "How long a proposal waits for an approval"),
         ("delay", "TIME", "At the level assisted, the time in which you can deny an act"),
+        ("autostart", "on|off|public", "Whether it starts with the node, unless you have stopped it"),
         ("behavior", "NAME", "custom, or a built-in agent's"),
         ("capabilities", "LIST", "The kinds of task that can be assigned to it"),
         ("on-demand", "true|false", "Whether it only takes assigned tasks and votes"),

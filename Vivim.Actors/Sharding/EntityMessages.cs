@@ -1,3 +1,5 @@
+using Vivim.Actors.Workers;
+
 namespace Vivim.Actors.Sharding;
 
 /// <summary>Marks the messages that <see cref="EntitySerializer"/> serializes.</summary>
@@ -26,9 +28,13 @@ public sealed record CrashEntity(string Entity, string By) : IEntityMessage;
 
 /// <summary>Answer to <see cref="CheckEntity"/>.</summary>
 /// <param name="Incarnation">The unique id of this incarnation.</param>
-/// <param name="Message">A human-readable description.</param>
+/// <param name="Message">A human-readable description. It begins with the cause of a fault.</param>
 /// <param name="Node">The name of the node that runs the entity.</param>
-public sealed record EntityStatus(string Incarnation, string Message, string Node) : IEntityForm;
+public sealed record EntityStatus(string Incarnation, string Message, string Node) : IEntityForm
+{
+    /// <summary>Whether the entity does its work. Unhealthy means that a restart may help.</summary>
+    public HealthStatus Health { get; init; } = HealthStatus.Healthy;
+}
 
 /// <summary>The exception that an actor throws when it is asked to crash.</summary>
 public sealed class CrashedOnPurposeException(string by) : Exception($"crashed on purpose by {by}");

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
+using Vivim.Actors.Workers;
 
 namespace Vivim.Actors.Sharding;
 
@@ -40,8 +41,14 @@ public sealed class EntitySerializer(ExtendedActorSystem system) : ManifestSeria
             failure.Cause?.Message is { } message ? message[..Math.Min(message.Length, MaxFailure)] : ""
         }.ToByteArray();
 
-    private static byte[] Write(EntityStatus status) =>
-        new V1.EntityStatus { Incarnation = status.Incarnation, Message = status.Message, Node = status.Node }.ToByteArray();
+    private static byte[] Write(EntityStatus status) => new V1.EntityStatus
+    {
+        Incarnation = status.Incarnation,
+        Message = status.Message,
+        Node = status.Node,
+        Health = (uint)status.Health,
+    }.ToByteArray();
 
-    private static EntityStatus Read(V1.EntityStatus status) => new(status.Incarnation, status.Message, status.Node);
+    private static EntityStatus Read(V1.EntityStatus status) =>
+        new(status.Incarnation, status.Message, status.Node) { Health = (HealthStatus)status.Health };
 }

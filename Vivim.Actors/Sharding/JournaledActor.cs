@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Supervision;
+using Vivim.Actors.Workers;
 
 namespace Vivim.Actors.Sharding;
 
@@ -36,6 +37,9 @@ public abstract class JournaledActor : ReceivePersistentActor
 
     /// <summary>Describes the entity's status in a human-readable sentence. Called while the entity serves.</summary>
     protected virtual string Describe() => "";
+
+    /// <summary>Says why the entity does not do its work although it answers, or returns null. Called while the entity serves.</summary>
+    protected virtual WorkerHealth? FindFault() => null;
 
     /// <summary>Stops this actor because of a failure. Its keeper starts it again.</summary>
     protected void StopBecause(Exception cause)
@@ -80,8 +84,7 @@ public abstract class JournaledActor : ReceivePersistentActor
             case DeleteMessagesSuccess:
                 break;
             case CheckEntity:
-                var roles = Context.System.Settings.Config.GetStringList("akka.cluster.roles", []);
-                Sender.Tell(new EntityStatus(Incarnation, Describe(), NodeRoles.HostsIn(roles).FirstOrDefault("")));
+                Sender.Tell(GetEntityStatus());
                 break;
             case RestartEntity restart:
                 Log.Info("{0} restarts {1}", restart.By, PersistenceId);
@@ -99,10 +102,21 @@ public abstract class JournaledActor : ReceivePersistentActor
         }
     }
 
+    private EntityStatus GetEntityStatus()
+    {
+        var roles = Context.System.Settings.Config.GetStringList("akka.cluster.roles", []);
+        var status = new EntityStatus(Incarnation, Describe(), NodeRoles.HostsIn(roles).FirstOrDefault(""));
+        // Each incarnation of a failing entity looks well until it meets the fault again.
+        var fault = RestartPauses.Of(Context.System).DescribeLoop(PersistenceId) is { } loop
+            ? new WorkerHealth(HealthStatus.Degraded, loop)
+            : FindFault();
+        return fault is null ? status : status with { Health = fault.Status, Message = $"{fault.Message}; {status.Message}" };
+    }
+
     private void TellEnd(Exception cause)
     {
         HasFailed = true;
-        RestartPauses.Of(Context.System).Failed(PersistenceId);
+        RestartPauses.Of(Context.System).Failed(PersistenceId, FailureCause.Of(cause).Message);
         Context.System.EventStream.Publish(new ActorFailed(Self, cause, Directive.Stop));
     }
 }

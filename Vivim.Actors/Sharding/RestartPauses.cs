@@ -15,15 +15,18 @@ public sealed class RestartPauses(TimeProvider clock) : IExtension
     /// <summary>An entity that has run this long without a failure restarts immediately after its next failure.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
 
+    /// <summary>This many failures in a row are no accident.</summary>
+    private const int LoopFailures = 3;
+
     private readonly ConcurrentDictionary<string, Failures> failed = new(StringComparer.Ordinal);
 
-    private readonly record struct Failures(int InRow, long Last);
+    private readonly record struct Failures(int InRow, long Last, string Cause);
 
     /// <summary>Returns the actor system's instance.</summary>
     public static RestartPauses Of(ActorSystem system) => system.WithExtension<RestartPauses, Provider>();
 
     /// <summary>Records that an entity stopped because of a failure.</summary>
-    public void Failed(string persistenceId)
+    public void Failed(string persistenceId, string cause)
     {
         var now = clock.GetTimestamp();
         foreach (var (other, failures) in failed)
@@ -31,8 +34,17 @@ public sealed class RestartPauses(TimeProvider clock) : IExtension
             if (clock.GetElapsedTime(failures.Last, now) > Memory) failed.TryRemove(other, out _);
         }
 
-        failed.AddOrUpdate(persistenceId, new Failures(1, now), (_, before) => new Failures(before.InRow + 1, now));
+        failed.AddOrUpdate(
+            persistenceId, new Failures(1, now, cause), (_, before) => new Failures(before.InRow + 1, now, cause));
     }
+
+    /// <summary>Says why an entity keeps failing on this node. Null if it does not.</summary>
+    public string? DescribeLoop(string persistenceId) =>
+        failed.TryGetValue(persistenceId, out var failures)
+        && failures.InRow >= LoopFailures
+        && clock.GetElapsedTime(failures.Last) <= Memory
+            ? $"it has failed {failures.InRow} times in a row: {failures.Cause}"
+            : null;
 
     /// <summary>Ends all pauses, because the database has returned.</summary>
     public void Reset() => failed.Clear();

@@ -3,10 +3,13 @@ using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Telemetry;
+using Vivim.Actors.Workers;
+using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
@@ -28,6 +31,12 @@ public sealed record BlockMakerSettings(IActorRef Ledger, IActorRef Pool, TimeSp
 
     /// <summary>Measures <see cref="StepDeadline"/> and the partitions' answers.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>A block that takes longer than its round's proposal may is late. With null, none is.</summary>
+    public ConsensusTimeouts? Timeouts { get; init; }
+
+    /// <summary>Whether the node is far behind others. What fails meanwhile is no fault of this entity.</summary>
+    public Func<bool> IsCatchingUp { get; init; } = () => false;
 }
 
 /// <summary>
@@ -49,6 +58,8 @@ public sealed class BlockMaker : JournaledActor
     private readonly Dictionary<Hash256, Block> blocks = [];
     private readonly ProposedTransactions proposed;
     private readonly ReapTimeout reapTimeout;
+    private readonly BlockMakerHealth health = new();
+    private readonly long startedAt;
     private ulong height;
     private bool hearsOfCommits;
 
@@ -56,21 +67,29 @@ public sealed class BlockMaker : JournaledActor
     private IActorRef asker = ActorRefs.Nobody;
 
     public BlockMaker(PublicKey validator, BlockMakerSettings settings)
-        : base($"block-maker-{validator}", "consensus")
+        : base(GetPersistenceId(validator), "consensus")
     {
         this.validator = validator;
         this.settings = settings;
         proposed = new ProposedTransactions(log);
         reapTimeout = new ReapTimeout(settings.ReapDeadline, settings.LongestReapDeadline);
+        startedAt = settings.Clock.GetTimestamp();
         Recover<BlockStored>(e => Remember(e.Block));
         Command<BuildBlock>(Build);
         Command<Assembled>(OnAssembled);
-        Command<AssemblyFailed>(failed => failed.ReplyTo.Tell(new Status.Failure(failed.Cause)));
+        Command<AssemblyFailed>(OnAssemblyFailed);
         Command<KeepBlock>(keep => Store(keep.Block, Sender, new BlockKept(keep.Block.Id)));
         Command<ForgetBlocks>(_ => Forget());
         Command<BlockCommitted>(proposed.Commit);
         Command<FindBlocks>(find => Sender.Tell(new BlocksFound(find.Height == height ? [.. blocks.Values] : [])));
     }
+
+    private TimeSpan Now => settings.Clock.GetElapsedTime(startedAt);
+
+    /// <summary>Names the entity in the journal.</summary>
+    public static string GetPersistenceId(PublicKey validator) => $"block-maker-{validator}";
+
+    protected override WorkerHealth? FindFault() => health.FindFault(Now);
 
     protected override string Describe()
     {
@@ -100,10 +119,14 @@ public sealed class BlockMaker : JournaledActor
         base.OnPersistRejected(cause, @event, sequenceNr);
     }
 
-    private sealed record Assembled(IActorRef ReplyTo, Block Block, IReadOnlyList<TracedTransaction> Traced, DateTimeOffset Begun)
+    private sealed record Order(BuildBlock Request, IActorRef ReplyTo, TimeSpan ReceivedAt);
+
+    /// <param name="IsAlone">Whether the chain has one validator, which has no round to lose.</param>
+    private sealed record Assembled(
+        Order Order, Block Block, IReadOnlyList<TracedTransaction> Traced, DateTimeOffset Begun, bool IsAlone)
         : INoSerializationVerificationNeeded;
 
-    private sealed record AssemblyFailed(IActorRef ReplyTo, Exception Cause) : INoSerializationVerificationNeeded;
+    private sealed record AssemblyFailed(Order Order, Exception Cause) : INoSerializationVerificationNeeded;
 
     private void Forget()
     {
@@ -135,16 +158,18 @@ public sealed class BlockMaker : JournaledActor
             return;
         }
 
-        var replyTo = Sender;
-        Assemble(request, replyTo).PipeTo(Self, failure: e => new AssemblyFailed(replyTo, e));
+        var order = new Order(request, Sender, Now);
+        Assemble(order).PipeTo(Self, failure: e => new AssemblyFailed(order, e));
     }
 
-    private async Task<Assembled> Assemble(BuildBlock request, IActorRef replyTo)
+    private async Task<Assembled> Assemble(Order order)
     {
+        var request = order.Request;
         var begun = TransactionTrace.Begin();
         var tip = await settings.Ledger.Read(ledger => ledger.Tip);
-        // A lone validator has no round to lose.
-        var (parameters, deadline) = (tip.System.Parameters, tip.Validators.Count == 1 ? TimeSpan.MaxValue : settings.StepDeadline);
+        var parameters = tip.System.Parameters;
+        var isAlone = tip.Validators.Count == 1;
+        var deadline = isAlone ? TimeSpan.MaxValue : settings.StepDeadline;
         var timeout = reapTimeout.Next();
         var maxTransactions = settings.Capacity.GetTransactions(parameters);
         var reapBegun = settings.Clock.GetTimestamp();
@@ -162,9 +187,8 @@ public sealed class BlockMaker : JournaledActor
         var block = await settings.Ledger.Read(ledger => ledger.Tip.Height + 1 == request.Height
             ? ledger.Assemble(
                 InTime(byFee, deadline), request.Evidence, request.Round, request.TimeMs, validator, request.ParentCertificate)
-            : throw new InvalidOperationException(
-                $"a block of height {request.Height} was asked for, the next is {ledger.Tip.Height + 1}"));
-        return new Assembled(replyTo, block, TracedIn(block, reaped), begun);
+            : throw new OtherHeightException(request.Height, ledger.Tip.Height + 1));
+        return new Assembled(order, block, TracedIn(block, reaped), begun, isAlone);
     }
 
     /// <summary>
@@ -223,7 +247,25 @@ public sealed class BlockMaker : JournaledActor
         // Asked twice while the first was being made: there is one block for a round.
         var header = assembled.Block.Header;
         var block = OwnBlock(header.Height, header.Round) ?? assembled.Block;
-        Store(block, assembled.ReplyTo, new BlockBuilt(block), () => Trace(assembled));
+        Store(block, assembled.Order.ReplyTo, new BlockBuilt(block), () =>
+        {
+            NoteRound(assembled.Order, assembled.IsAlone, failure: null);
+            Trace(assembled);
+        });
+    }
+
+    private void OnAssemblyFailed(AssemblyFailed failed)
+    {
+        failed.Order.ReplyTo.Tell(new Status.Failure(failed.Cause));
+        var cause = failed.Cause.GetBaseException();
+        NoteRound(failed.Order, isAlone: false, cause is OtherHeightException ? null : cause.Message);
+    }
+
+    private void NoteRound(Order order, bool isAlone, string? failure)
+    {
+        var limit = isAlone ? null : settings.Timeouts?.Of(Step.Propose, order.Request.Round);
+        if (settings.IsCatchingUp()) health.Reset();
+        else health.Note(Now, Now - order.ReceivedAt, limit ?? TimeSpan.MaxValue, failure);
     }
 
     private void Trace(Assembled assembled)

@@ -47,3 +47,7 @@ public sealed record BlockStored(Block Block);
 /// Empties an idle block maker's journal, which may be ahead of a restored chain. Answered by <see cref="BlocksFound"/>.
 /// </summary>
 internal sealed record ForgetBlocks : INoSerializationVerificationNeeded;
+
+/// <summary>A block was asked for a height that is not the ledger's next, usually because others have decided it.</summary>
+internal sealed class OtherHeightException(ulong wanted, ulong next)
+    : InvalidOperationException($"a block of height {wanted} was asked for, the next is {next}");

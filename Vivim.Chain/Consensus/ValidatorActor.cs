@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Health;
 using Vivim.Actors.Sharding;
+using Vivim.Actors.Workers;
 using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
@@ -26,6 +27,9 @@ public sealed record ValidatorSettings(
 {
     /// <summary>How many of the newest certificates a starting validator searches for a signature that its row lacks.</summary>
     public uint SignerCheckHeights { get; init; }
+
+    /// <summary>Whether the node is far behind others. What fails meanwhile is no fault of this entity.</summary>
+    public Func<bool> IsCatchingUp { get; init; } = () => false;
 }
 
 /// <summary>
@@ -50,6 +54,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly SigningKey key;
     private readonly ValidatorSettings settings;
+    private readonly ValidatorHealth health;
     private ValidatorCore core = null!;
     private ChainTip tip = null!;
     private int ticks;
@@ -57,10 +62,11 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     private bool isLeaving;
 
     public ValidatorActor(SigningKey key, ValidatorSettings settings)
-        : base($"validator-{key.PublicKey}", "consensus")
+        : base(GetPersistenceId(key.PublicKey), "consensus")
     {
         this.key = key;
         this.settings = settings;
+        health = new ValidatorHealth(key.PublicKey);
         Recover<HeightDecided>(_ => { });
         Recover<RecoveryCompleted>(_ => ReadRowAndTip());
         Command<TipRead>(Start);
@@ -84,6 +90,9 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
 
     private sealed record NodeFailed(ulong Height, Exception Cause) : INoSerializationVerificationNeeded;
 
+    /// <summary>Names the entity in the journal.</summary>
+    public static string GetPersistenceId(PublicKey validator) => $"validator-{validator}";
+
     protected override void PreStart()
     {
         base.PreStart();
@@ -98,6 +107,8 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     }
 
     protected override string Describe() => $"{Did.OfKey(key.PublicKey)}: {core.Describe()}";
+
+    protected override WorkerHealth? FindFault() => health.FindFault(core.GetPosition());
 
     private void ReadRowAndTip()
     {
@@ -224,12 +235,14 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     private void OnTip(ValidatorInput.TipReached reached)
     {
         tip = reached.Tip;
+        health.Commit(tip, core.Row);
         Feed(reached);
     }
 
     private void OnTick(ValidatorInput.Tick tick)
     {
         Feed(tick);
+        health.Tick(settings.IsCatchingUp());
         if (++ticks % ReportTicks == 0) Context.System.EventStream.Publish(new ValidatorReport(key.PublicKey, core.Describe(), core.Round));
     }
 

@@ -12,6 +12,14 @@ public sealed partial class ValidatorCore
     // Only validators have speakers, so this table grows with the set and no faster.
     private readonly Dictionary<PublicKey, int> heardAtTick = [];
 
+    /// <summary>Says where this validator stands, for its health.</summary>
+    public ValidatorPosition GetPosition()
+    {
+        var unheard = Tip.Validators.Keys.Where(key =>
+            key != signer.PublicKey && ticks - heardAtTick.GetValueOrDefault(key) >= QuietTicks);
+        return new ValidatorPosition(Row, engine is { HasDecided: true }, [.. unheard]);
+    }
+
     /// <summary>Answers a query. The caller checks that <see cref="Row"/> is the stored one, or votes would be missing.</summary>
     /// <returns>Null until this validator has listened for long enough to know whether the keys are silent.</returns>
     public SignerReport? Report(SignerQuery query)

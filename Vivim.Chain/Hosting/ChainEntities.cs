@@ -87,6 +87,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             Announce = needs.Gossip is { } gossip ? gossip.Announce : null,
             Heads = needs.Heads,
             Shared = needs.Shared,
+            IsCatchingUp = needs.Known.IsCatchingUp,
         };
         var evenly = ShardAllocationStrategy.LeastShardAllocationStrategy(absoluteLimit: 2, relativeLimit: 0.5);
         var region = await Sharding.StartAsync(
@@ -126,6 +127,8 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             StepDeadline = settings.Timeouts.Propose / 8,
             Capacity = needs.Capacity,
             Clock = node.Clock,
+            Timeouts = settings.Timeouts,
+            IsCatchingUp = needs.Known.IsCatchingUp,
         };
         var makers = await Sharding.StartAsync(
             BlockMakerRegion,
@@ -139,6 +142,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         var validating = new ValidatorSettings(needs.Ledger, makers, delivery, needs.Signers, settings.Timeouts, node.Clock)
         {
             SignerCheckHeights = settings.SignerCheckHeights,
+            IsCatchingUp = needs.Known.IsCatchingUp,
         };
         var validators = await Sharding.StartAsync(
             ValidatorDelivery.Region,
@@ -163,17 +167,20 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
     public IEnumerable<WorkerType> WorkerTypes()
     {
         var (configs, keys) = (settings.ChainWorkers, needs.Validators);
-        yield return new WorkerType(configs.Pool, PoolPartitions.Count, Worker(PoolRegion, "pool partition", number => $"{number}"));
+        var partition = Worker(PoolRegion, "pool partition", number => $"{number}", PoolPartition.GetPersistenceId);
+        yield return new WorkerType(configs.Pool, PoolPartitions.Count, partition);
         if (keys.Count == 0) yield break;
-        yield return AtHome(configs.BlockMaker with { Dependencies = [ChainWorker.Pool] }, BlockMakerRegion, "block maker");
-        yield return AtHome(configs.Validator with { Dependencies = [ChainWorker.BlockMaker] }, ValidatorDelivery.Region, "validator");
+        var maker = configs.BlockMaker with { Dependencies = [ChainWorker.Pool] };
+        yield return AtHome(maker, BlockMakerRegion, "block maker", BlockMaker.GetPersistenceId);
+        var validator = configs.Validator with { Dependencies = [ChainWorker.BlockMaker] };
+        yield return AtHome(validator, ValidatorDelivery.Region, "validator", ValidatorActor.GetPersistenceId);
 
-        WorkerType AtHome(WorkerConfig config, string region, string kind) =>
-            new(config, keys.Count, Worker(region, kind, number => ValidatorEntity.IdOf(keys[number].PublicKey)))
-            {
-                Numbers = [.. keys.Keys],
-                HomeOf = NodeRoles.Home,
-            };
+        WorkerType AtHome(WorkerConfig config, string region, string kind, Func<PublicKey, string> persistenceIdOf)
+        {
+            var create = Worker(
+                region, kind, number => ValidatorEntity.IdOf(keys[number].PublicKey), number => persistenceIdOf(keys[number].PublicKey));
+            return new(config, keys.Count, create) { Numbers = [.. keys.Keys], HomeOf = NodeRoles.Home };
+        }
     }
 
     /// <summary>Makes the node's lifetime and health depend on its entities. Returns when each probe has answered once.</summary>
@@ -186,11 +193,16 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             EntityProbe.For(system, ValidatorDelivery.Region, "validator"));
     }
 
-    private Func<WorkerConfig, ServiceWorker> Worker(string region, string kind, Func<int, string> entityOf) => config =>
+    private Func<WorkerConfig, ServiceWorker> Worker(
+        string region, string kind, Func<int, string> entityOf, Func<int, string> persistenceIdOf) => config =>
     {
         var number = WorkerId.Parse(config.WorkerId, config.WorkerType).Number
             ?? throw new BrokenInvariantException("the worker of an entity has a number");
-        return new ChainWorker(() => new ChainEntity(ShardRegions.WhileRunning(system, region), entityOf(number), $"{kind} {number}"));
+        var id = entityOf(number);
+        return new ChainWorker(() => new ChainEntity(ShardRegions.WhileRunning(system, region), id, $"{kind} {number}")
+        {
+            DescribeLoop = () => RestartPauses.Of(system).DescribeLoop(persistenceIdOf(number)),
+        });
     };
 
     private void Keep(string name, IActorRef region, IReadOnlyList<object> wake) =>

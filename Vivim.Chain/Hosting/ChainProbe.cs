@@ -11,9 +11,6 @@ namespace Vivim.Chain.Hosting;
 internal sealed class ChainProbe(
     IActorRef sync, IActorRef stateSync, HeightSignal heights, Func<TimeSpan> longestPause, TimeProvider clock)
 {
-    /// <summary>Slots by which a node may be behind that executes blocks as they come.</summary>
-    private const ulong LagSlots = 10;
-
     /// <summary>For rounds in which nothing is decided.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
@@ -27,7 +24,7 @@ internal sealed class ChainProbe(
     {
         if (heights.Current != height) (height, since) = (heights.Current, clock.GetTimestamp());
         var progress = await sync.Ask<SyncProgress>(new ReadSyncProgress(), cancellation);
-        if (progress.IsCutOff || progress.NetworkHeight > progress.Height + heights.CountHeights(LagSlots))
+        if (progress.IsCutOff || progress.NetworkHeight > progress.Height + heights.CountHeights(KnownHeights.LagSlots))
             return CatchUp.Describe(progress, await stateSync.Ask<StateSyncStatus>(new ReadStateSync(), cancellation));
         var due = longestPause();
         var stands = clock.GetElapsedTime(since);

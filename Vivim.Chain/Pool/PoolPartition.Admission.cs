@@ -95,6 +95,7 @@ public sealed partial class PoolPartition
                 ? "the pool is busy verifying signatures from your address"
                 : "the pool is busy verifying signatures";
             var refusal = new Refusal(RefusalReason.PoolFull, $"{busy}: send again shortly");
+            if (checking >= MaxChecking) health.NoteFailure(Now, busy);
             Sender.Tell(new SubmitOutcomes([.. request.Transactions.Select(t => new SubmitOutcome(t.IdOn(chainId), null, refusal))]));
             return;
         }
@@ -196,6 +197,7 @@ public sealed partial class PoolPartition
     private void OnCheckFailed(CheckFailed failed)
     {
         failed.ReplyTo.Tell(new Status.Failure(failed.Cause));
+        health.NoteFailure(Now, $"the verifiers or the ledger have failed: {failed.Cause.GetBaseException().Message}");
         if (failed.Incarnation == Incarnation)
         {
             unanswered.Remove(failed.Request.Id);
@@ -260,7 +262,7 @@ public sealed partial class PoolPartition
     private void ScheduleFlush()
     {
         isFlushScheduled = true;
-        var delay = nextWriteAt - Context.System.Scheduler.MonotonicClock;
+        var delay = nextWriteAt - Now;
         if (delay > TimeSpan.Zero) Timers.StartSingleTimer(nameof(FlushBatch), new FlushBatch(), delay);
         else Self.Tell(new FlushBatch());
     }
@@ -274,6 +276,7 @@ public sealed partial class PoolPartition
         var request = message.Request;
         var admission = core.Admit(transaction, sender, request.Calls.Count > 0 ? request.Calls[index].Origin : request.Origin);
         dropped.AddRange(admission.Dropped);
+        health.Note(Now, admission.Admit, admission.Refusal);
         if (admission.Refusal is not null) return new SubmitOutcome(transaction.Id, null, admission.Refusal);
         if (sender.Devices.Any(device => device.EndMs > 0)) ending.Add(transaction.Sender);
         if (request.IsFromPeer)
@@ -320,7 +323,7 @@ public sealed partial class PoolPartition
             var admitted = new TransactionsAdmitted([.. batch.Select(t => t.Envelope)], viewHeight + 1);
             batch.Clear();
             var isShared = waiting.Count > 1 || waiting.Exists(answer => answer.Request.Calls.Count > 1);
-            nextWriteAt = Context.System.Scheduler.MonotonicClock + (isShared ? settings.BatchDelay : TimeSpan.Zero);
+            nextWriteAt = Now + (isShared ? settings.BatchDelay : TimeSpan.Zero);
             PersistAsync(admitted, _ => OnAdmitted(ids));
         }
 

@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Sharding;
+using Vivim.Actors.Workers;
 using Vivim.Chain.Branches;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger;
@@ -33,6 +34,9 @@ public sealed record PoolSettings(IActorRef Ledger, IActorRef Verifiers, IChainR
 
     /// <summary>The branch of the partition's node. Null unless the chain is mined.</summary>
     public HeadSignal? Heads { get; init; }
+
+    /// <summary>Whether the node is far behind others. What fails meanwhile is no fault of this entity.</summary>
+    public Func<bool> IsCatchingUp { get; init; } = () => false;
 }
 
 /// <summary>
@@ -68,6 +72,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     private readonly int partition;
     private readonly List<(object Entry, long SequenceNr)> recovered = [];
     private readonly TracedTransactions traced = new();
+    private readonly PoolHealth health = new();
     private List<Hash256> nextBefore = [];
     private PoolCore core = null!;
     private volatile ChainTip chainTip = null!;
@@ -77,7 +82,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     private bool isMoving;
 
     public PoolPartition(int partition, PoolSettings settings)
-        : base($"pool-{partition}", "pool")
+        : base(GetPersistenceId(partition), "pool")
     {
         this.partition = partition;
         this.settings = settings;
@@ -94,6 +99,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     protected override object EndMessage => new LeavePartition();
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     /// <summary>What the journal holds, in order, and what the chain says of the senders.</summary>
     /// <param name="Entries">Admitted transactions one by one, dropped ones by events.</param>
@@ -113,6 +120,9 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
 
     private sealed record AnnounceAgain : INoSerializationVerificationNeeded;
 
+    /// <summary>Names the entity in the journal.</summary>
+    public static string GetPersistenceId(int partition) => $"pool-{partition}";
+
     protected override void PreStart()
     {
         base.PreStart();
@@ -131,6 +141,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         return $"{core.Count} transactions pending at height {core.Height}; "
             + $"{taken} of {settings.Limits.Places} places taken, {parked} by parked ones";
     }
+
+    protected override WorkerHealth? FindFault() => health.FindFault(Now);
 
     private void ReadBack(TransactionsAdmitted admitted)
     {
@@ -224,7 +236,11 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
             Sender.Tell(new AdmissionSimulated(core.Simulate(one.Transaction, one.Account, one.Origin), core.Height)));
         Command<ListSenders>(OnListSenders);
         Command<DropSender>(OnDropSender);
-        Command<WakePartition>(_ => AnnounceWork());
+        Command<WakePartition>(_ =>
+        {
+            if (settings.IsCatchingUp()) health.Reset();
+            AnnounceWork();
+        });
     }
 
     /// <summary>

@@ -15,6 +15,9 @@ public sealed class KnownHeights(HeightSignal own, TimeProvider clock)
     /// <summary>Whoever has come back to within so many slots of the highest keeps up again.</summary>
     public const ulong Near = 2;
 
+    /// <summary>The slots by which a node may be behind while it executes blocks as they come.</summary>
+    public const ulong LagSlots = 10;
+
     /// <summary>After this long, whatever another node has it has told.</summary>
     private static readonly TimeSpan Telling = 2 * SyncCore.TickInterval;
 
@@ -49,6 +52,12 @@ public sealed class KnownHeights(HeightSignal own, TimeProvider clock)
     public bool KeepsUp(PeerId? node)
     {
         lock (gate) return node is { } peer ? !laggards.Contains(peer) : !isLaggard;
+    }
+
+    /// <summary>Whether any other node is more than <see cref="LagSlots"/> ahead of this one.</summary>
+    public bool IsCatchingUp()
+    {
+        lock (gate) return Highest > own.Current + own.CountHeights(LagSlots);
     }
 
     /// <summary>The height that another node has told last; null where it has told none.</summary>

@@ -8,7 +8,11 @@ namespace Vivim.Chain.Workers;
 /// <param name="Region">Reaches it, wherever it runs.</param>
 /// <param name="Id">Its id there.</param>
 /// <param name="Name">What people call it.</param>
-internal sealed record ChainEntity(IActorRef Region, string Id, string Name);
+internal sealed record ChainEntity(IActorRef Region, string Id, string Name)
+{
+    /// <summary>Says why the entity keeps failing on this node. Null if it does not.</summary>
+    public Func<string?> DescribeLoop { get; init; } = () => null;
+}
 
 /// <summary>
 /// The worker that represents a chain entity: a pool partition, a block maker or a validator. It reports the entity's health, and restarts
@@ -44,9 +48,13 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
     public override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
     {
         var checkedOne = entity();
-        return await Check(checkedOne, cancellationToken) is { } status
-            ? new WorkerHealth(HealthStatus.Healthy, status.Message)
-            : new WorkerHealth(HealthStatus.Unhealthy, $"{NameOf(checkedOne)} did not answer within {AnswerLimit.TotalSeconds:0.##} s");
+        if (await Check(checkedOne, cancellationToken) is { } status) return new WorkerHealth(status.Health, status.Message);
+
+        // Its keeper restarts a failing entity anyway, so one more restart would not help.
+        var silence = $"{NameOf(checkedOne)} did not answer within {AnswerLimit.TotalSeconds:0.##} s";
+        return checkedOne.DescribeLoop() is { } loop
+            ? new WorkerHealth(HealthStatus.Degraded, $"{loop}; {silence}")
+            : new WorkerHealth(HealthStatus.Unhealthy, silence);
     }
 
     /// <exception cref="TimeoutException">The entity has not started a new incarnation.</exception>
@@ -75,7 +83,8 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
         }
         catch (OperationCanceledException e)
         {
-            throw new TimeoutException($"{NameOf(asked)} {failure}", e);
+            var cause = asked.DescribeLoop() is { } loop ? $": {loop}" : "";
+            throw new TimeoutException($"{NameOf(asked)} {failure}{cause}", e);
         }
     }
 

@@ -56,7 +56,7 @@ public sealed class BlockMakerTests : ActorTests
         await Build(maker, round: 0, time: 6_000, height: 2);
         Assert.DoesNotContain(first, await Find(maker, 2));
         Assert.Empty(await Find(maker, 1));
-        await Assert.ThrowsAsync<InvalidOperationException>(() => Build(maker, round: 1, time: 7_000));
+        await Assert.ThrowsAsync<OtherHeightException>(() => Build(maker, round: 1, time: 7_000));
     }
 
     [Theory]

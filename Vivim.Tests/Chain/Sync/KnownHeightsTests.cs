@@ -62,6 +62,17 @@ public sealed class KnownHeightsTests
         Assert.True(known.KeepsUp(new PeerId("has told nothing yet")));
     }
 
+    [Fact]
+    public void A_node_catches_up_while_another_is_more_than_ten_slots_ahead()
+    {
+        own.Advance(100);
+        Assert.False(known.IsCatchingUp());
+        Tell((Ann, 110), (Bob, 3));
+        Assert.False(known.IsCatchingUp());
+        Tell((Ann, 111), (Bob, 3));
+        Assert.True(known.IsCatchingUp());
+    }
+
     private void Tell(params (PeerId Node, ulong Height)[] heights) =>
         known.Tell(heights.Select(told => KeyValuePair.Create(told.Node, told.Height)));
 

@@ -5,6 +5,7 @@ using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Ledger;
@@ -126,6 +127,57 @@ public sealed class ChainWorkerTests : ActorTests
         await Eventually.Async(async () => await Ledger.Read(ledger => ledger.Tip.Height) > height + 1);
         var refused = await workers.Ask<TaskAnswer>(new SubmitTask("validator-1", "task", "vote", "", 0), Patience);
         Assert.Equal((TaskRefusal.UnknownJob, "validator-1 has no job 'vote'; it has none"), (refused.Refusal, refused.Message));
+    }
+
+    [Fact]
+    public async Task A_validator_whose_signer_store_is_gone_is_degraded_and_names_the_cause()
+    {
+        await HostPool();
+        var keys = await HostValidators();
+        var type = Entities(keys).WorkerTypes().Single(one => one.Name == ChainWorker.Validator);
+        var worker = type.Create(type.Template with { WorkerId = "validator-1" });
+        await Eventually.Async(async () => (await worker.CheckHealth(CancellationToken.None)).Status == HealthStatus.Healthy);
+
+        signers.Dispose();
+
+        await Eventually.Async(async () =>
+            await worker.CheckHealth(CancellationToken.None) is { Status: HealthStatus.Degraded } health
+            && health.Message.Contains("times in a row: ", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_block_maker_that_fails_its_rounds_is_degraded_until_it_makes_a_block()
+    {
+        var time = new FakeTimeProvider();
+        var partitions = CreateTestProbe();
+        var settings = new BlockMakerSettings(Ledger, partitions, Patience) { Clock = time };
+        var maker = Sys.ActorOf(Props.Create(() => new BlockMaker(ValidatorKey.PublicKey, settings)));
+        ChainWorker worker = new(() => new ChainEntity(maker, "1", "block maker 1")) { AnswerLimit = Patience };
+
+        for (uint round = 0; round < 3; round++)
+        {
+            Assert.Equal(HealthStatus.Healthy, (await worker.CheckHealth(CancellationToken.None)).Status);
+            time.Advance(TimeSpan.FromSeconds(20));
+            await Assert.ThrowsAsync<IOException>(() => Build(round, new Status.Failure(new IOException("no pool"))));
+        }
+
+        var health = await worker.CheckHealth(CancellationToken.None);
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.StartsWith("it has missed its last 3 rounds: the last block could not be made: no pool; ", health.Message);
+        await Build(3, new Reaped([]));
+        Assert.Equal(HealthStatus.Healthy, (await worker.CheckHealth(CancellationToken.None)).Status);
+
+        async Task Build(uint round, object answer)
+        {
+            var built = maker.Ask<BlockBuilt>(new BuildBlock(ValidatorKey.PublicKey, 1, round, 5_000, []), Patience);
+            for (var i = 0; i < PoolPartitions.Count; i++)
+            {
+                await partitions.ExpectMsgAsync<Reap>(Patience);
+                partitions.Reply(answer);
+            }
+
+            await built;
+        }
     }
 
     [Fact]

@@ -80,13 +80,13 @@ internal sealed class OrderRunner(
         {
             null => $"declined: this cluster has no type {type}",
             { Scale: { } limits } => await Scale(order, limits, by, cancellation),
-            { IsOptional: false } => $"declined: a node needs {type} as its operator has set it up",
+            { IsOptional: false } when !order.IsAdded => $"declined: a node needs {type}, so only its limits may change",
             _ when order.Number > 0 => $"declined: {type} does not scale, and {type}-0 stands for all its workers",
             _ => await Switch(order, by, cancellation),
         };
     }
 
-    /// <summary>Runs or stops an optional type, on every node that is up.</summary>
+    /// <summary>Runs a type with the order's limits, or stops it, on every node that is up.</summary>
     private async Task<string> Switch(GovernanceAction.OrderWorker order, string by, CancellationToken cancellation)
     {
         var all = await workers.Value.Ids(cancellation);

@@ -109,7 +109,8 @@ public sealed class GovernanceNodeTests : IDisposable
     [Fact]
     public async Task Settings_and_removals_outlast_a_restart_until_an_order_or_the_operator_undoes_them()
     {
-        const string Accept = "governance.workers.accept = \"assistant, repucalc, identityver, graphsync, slashing\"";
+        const string Accept =
+            "governance.workers.accept = \"assistant, repucalc, identityver, graphsync, slashing, governance, pool\"";
         (string Order, string Outcome)[] orders =
         [
             ("add-worker assistant-1 --set priority=9 --set timeout=90s", "obeyed: 2 workers"),
@@ -117,6 +118,8 @@ public sealed class GovernanceNodeTests : IDisposable
             ("remove-worker identityver-0", "obeyed: removed identityver-0"),
             ("remove-worker graphsync-0", "obeyed: removed graphsync-"),
             ("remove-worker slashing-0", "declined: a node needs slashing"),
+            ("add-worker governance-0 --set priority=7", "obeyed: added governance-0"),
+            ("add-worker pool-0 --set timeout=40s", "obeyed: added pool-0, pool-1"),
             ("add-worker identityver-1", "declined: identityver does not scale"),
         ];
         await using (var node = await NodeProcess.StartAsync(files, $"{Quick}, {Accept}"))
@@ -133,6 +136,7 @@ public sealed class GovernanceNodeTests : IDisposable
         using var key = SigningKey.ReadFrom(Path.Combine(cli.NodeKeys, "operator.key"));
         var workers = restarted.Client.OperateWorkers(key);
         await Eventually.Async(async () => (await workers.ShowAsync("assistant-1")).Config.Priority == 9);
+        await Eventually.Async(async () => (await workers.ShowAsync("governance-0")).Config.Priority == 7);
         await AwaitStopped(3);
         await restarted.RegisterPersonAsync();
 

@@ -9,13 +9,15 @@ namespace Vivim.Agents.SocialTools;
 internal sealed class MessageTools(IMessenger messenger)
 {
     private const int MaxTextBytes = 64 << 10;
+    private const string AsPost = "as_post";
 
     public IEnumerable<SocialTool> Create()
     {
+        var asPost = new { type = "boolean", description = "Shows it in the feeds of the circle's members" };
         yield return new(
             SocialToolNames.SendMessage,
             "Sends a private message, marked as an AI's. You cannot read the answers.",
-            CreateSchema(new { to = Text("A DID, or circle:NAME"), text = Text() }, "to", "text"),
+            CreateSchema(new { to = Text("A DID, or circle:NAME"), text = Text(), as_post = asPost }, "to", "text"),
             Send)
         {
             Effect = ToolEffect.Compensable,
@@ -41,7 +43,12 @@ internal sealed class MessageTools(IMessenger messenger)
 
     private static void ValidateMessage(ToolArguments arguments)
     {
-        if (!arguments.GetText("to").StartsWith("circle:", StringComparison.Ordinal)) arguments.GetPerson("to");
+        if (!arguments.GetText("to").StartsWith("circle:", StringComparison.Ordinal))
+        {
+            if (arguments.GetFlag(AsPost)) throw Reject("to", "circle:NAME for a post");
+            arguments.GetPerson("to");
+        }
+
         var text = arguments.GetText("text");
         if (string.IsNullOrWhiteSpace(text) || Encoding.UTF8.GetByteCount(text) > MaxTextBytes)
         {
@@ -71,7 +78,8 @@ internal sealed class MessageTools(IMessenger messenger)
     {
         var recipient = call.Arguments.GetText("to");
         var text = call.Arguments.GetText("text");
-        return new { SentTo = await messenger.Send(ToAct(call), recipient, text, cancellation) };
+        var isPost = call.Arguments.GetFlag(AsPost);
+        return new { SentTo = await messenger.Send(ToAct(call), recipient, text, isPost, cancellation) };
     }
 
     private async Task<object> CreateCircle(SocialCall call, CancellationToken cancellation)

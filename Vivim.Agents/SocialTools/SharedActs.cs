@@ -10,7 +10,7 @@ namespace Vivim.Agents.SocialTools;
 internal static class SharedActs
 {
     private const string OnlyPublic =
-        "you can only post in public. For fewer readers, use send_message, or leave the post to the user";
+        "you can only post in public. For a circle, use send_message with as_post. Otherwise leave the post to the user";
 
     private static readonly ActParameter Person = new("did", Text()) { IsRequired = true };
 

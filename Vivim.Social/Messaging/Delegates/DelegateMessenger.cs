@@ -27,7 +27,8 @@ internal sealed class DelegateMessenger(IMessaging messaging, IChain chain, Time
 
     private static readonly TimeSpan ConflictPause = TimeSpan.FromMilliseconds(100);
 
-    public async Task<string> Send(MessengerAct act, string recipient, string text, CancellationToken cancellation)
+    public async Task<string> Send(
+        MessengerAct act, string recipient, string text, bool isPost, CancellationToken cancellation)
     {
         var isCircle = recipient.StartsWith(CirclePrefix, StringComparison.Ordinal);
         var id = isCircle
@@ -38,7 +39,12 @@ internal sealed class DelegateMessenger(IMessaging messaging, IChain chain, Time
             Salt = Derive(act, "salt", CircleFields.SaltSize),
             Sender = act.Person.ToString(),
             TimestampMs = clock.GetUtcNow().ToUnixTimeMilliseconds(),
-            Message = new SocialMessage { Type = MessageType.AiResponse, Content = new() { Text = text, Ai = Device.AgentPurpose } },
+            Message = new SocialMessage
+            {
+                Type = MessageType.AiResponse,
+                Content = new() { Text = text, Ai = Device.AgentPurpose },
+                IsPost = isPost,
+            },
         };
         sent.Proof = MessageProof.Sign(sent, act.Key, chain.Genesis.ChainId);
         await Append(act, "message", id, Seal, cancellation);

@@ -16,7 +16,8 @@ public interface IMessenger
 {
     /// <summary>Sends a text that is marked as an AI's, and returns its conversation.</summary>
     /// <param name="recipient">A did:vivim, or "circle:" and a name or an id.</param>
-    Task<string> Send(MessengerAct act, string recipient, string text, CancellationToken cancellation);
+    /// <param name="isPost">Whether a circle's members get it in their feeds.</param>
+    Task<string> Send(MessengerAct act, string recipient, string text, bool isPost, CancellationToken cancellation);
 
     /// <summary>Creates a circle, invites people, and returns its id.</summary>
     /// <param name="terms">The kind, the name and the description.</param>

@@ -34,7 +34,7 @@ public sealed class McpMessageTests(McpNode node) : IDisposable
         var circle = bob.Device.History.ListCircles().Single(known => known.Roster.Terms.Name == "Club").Conversation;
         await bob.Change(circle, RosterAction.Join);
         await bob.Send(circle, "by MLS");
-        await Act("send_message", new { to = "circle:club", text = "welcome" });
+        await Act("send_message", new { to = "circle:club", text = "welcome", as_post = true });
         var removal = await client.Call("manage_circle", new { circle = "Club", action = "remove", members });
         await user.Approve((long)removal["decision"]!);
         await client.Await(removal, "done");
@@ -45,6 +45,12 @@ public sealed class McpMessageTests(McpNode node) : IDisposable
         Assert.Equal(["by MLS", "welcome", "without Bob"], await alice.Read(circle));
         Assert.Equal("agent", bob.Device.History.List(new() { Conversation = $"{alice.Did}" }).Single().Content.Ai);
         Assert.Equal("agent", bob.Device.History.List(new() { Conversation = circle }).First().Content.Ai);
+        var post = Assert.Single(bob.Device.History.List(new() { Conversation = circle }), message => message.IsPost);
+        Assert.Equal("welcome", post.Content.Text);
+        Assert.Contains(
+            "circle:NAME for a post",
+            await client.Fail("send_message", new { to = $"{bob.Did}", text = "a", as_post = true }),
+            StringComparison.Ordinal);
         Assert.Equal(["agent"], (await bob.Device.ListAgentsAsync([$"{alice.Did}"], default))[$"{alice.Did}"]);
         Assert.Contains(
             "no circle", await client.Fail("send_message", new { to = "circle:x", text = "a" }), StringComparison.Ordinal);
@@ -78,7 +84,7 @@ public sealed class McpMessageTests(McpNode node) : IDisposable
         var id = "";
         for (var attempt = 0; attempt < 2; attempt++)
         {
-            await messenger.Send(new(alice.Did, agent.Key, "first"), $"{bob.Did}", "once", default);
+            await messenger.Send(new(alice.Did, agent.Key, "first"), $"{bob.Did}", "once", isPost: false, default);
             id = await messenger.CreateCircle(new(alice.Did, agent.Key, "second"), terms, [$"{bob.Did}"], default);
         }
 

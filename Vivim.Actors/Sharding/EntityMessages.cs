@@ -1,5 +1,3 @@
-using Vivim.Actors.Workers;
-
 namespace Vivim.Actors.Sharding;
 
 /// <summary>Marks the messages that <see cref="EntitySerializer"/> serializes.</summary>
@@ -32,9 +30,25 @@ public sealed record CrashEntity(string Entity, string By) : IEntityMessage;
 /// <param name="Node">The name of the node that runs the entity.</param>
 public sealed record EntityStatus(string Incarnation, string Message, string Node) : IEntityForm
 {
-    /// <summary>Whether the entity does its work. Unhealthy means that a restart may help.</summary>
-    public HealthStatus Health { get; init; } = HealthStatus.Healthy;
+    /// <summary>Whether the entity does its work.</summary>
+    public EntityHealth Health { get; init; }
 }
+
+/// <summary>How well an entity that answers does its work. The numbers are on the wire.</summary>
+public enum EntityHealth
+{
+    Healthy = 0,
+
+    /// <summary>It does not do its work, and a restart would not help.</summary>
+    Degraded = 1,
+
+    /// <summary>It does not do its work, and a restart may help.</summary>
+    Unhealthy = 2,
+}
+
+/// <summary>Why an entity does not do its work.</summary>
+/// <param name="Cause">A human-readable sentence.</param>
+public sealed record EntityFault(EntityHealth Health, string Cause);
 
 /// <summary>The exception that an actor throws when it is asked to crash.</summary>
 public sealed class CrashedOnPurposeException(string by) : Exception($"crashed on purpose by {by}");

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
-using Vivim.Actors.Workers;
 
 namespace Vivim.Actors.Sharding;
 
@@ -50,5 +49,5 @@ public sealed class EntitySerializer(ExtendedActorSystem system) : ManifestSeria
     }.ToByteArray();
 
     private static EntityStatus Read(V1.EntityStatus status) =>
-        new(status.Incarnation, status.Message, status.Node) { Health = (HealthStatus)status.Health };
+        new(status.Incarnation, status.Message, status.Node) { Health = (EntityHealth)status.Health };
 }

@@ -3,7 +3,6 @@ using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Supervision;
-using Vivim.Actors.Workers;
 
 namespace Vivim.Actors.Sharding;
 
@@ -39,7 +38,7 @@ public abstract class JournaledActor : ReceivePersistentActor
     protected virtual string Describe() => "";
 
     /// <summary>Says why the entity does not do its work although it answers, or returns null. Called while the entity serves.</summary>
-    protected virtual WorkerHealth? FindFault() => null;
+    protected virtual EntityFault? FindFault() => null;
 
     /// <summary>Stops this actor because of a failure. Its keeper starts it again.</summary>
     protected void StopBecause(Exception cause)
@@ -108,9 +107,9 @@ public abstract class JournaledActor : ReceivePersistentActor
         var status = new EntityStatus(Incarnation, Describe(), NodeRoles.HostsIn(roles).FirstOrDefault(""));
         // Each incarnation of a failing entity looks well until it meets the fault again.
         var fault = RestartPauses.Of(Context.System).DescribeLoop(PersistenceId) is { } loop
-            ? new WorkerHealth(HealthStatus.Degraded, loop)
+            ? new EntityFault(EntityHealth.Degraded, loop)
             : FindFault();
-        return fault is null ? status : status with { Health = fault.Status, Message = $"{fault.Message}; {status.Message}" };
+        return fault is null ? status : status with { Health = fault.Health, Message = $"{fault.Cause}; {status.Message}" };
     }
 
     private void TellEnd(Exception cause)

@@ -3,13 +3,10 @@ using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Telemetry;
-using Vivim.Actors.Workers;
-using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
@@ -32,8 +29,8 @@ public sealed record BlockMakerSettings(IActorRef Ledger, IActorRef Pool, TimeSp
     /// <summary>Measures <see cref="StepDeadline"/> and the partitions' answers.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>A block that takes longer than its round's proposal may is late. With null, none is.</summary>
-    public ConsensusTimeouts? Timeouts { get; init; }
+    /// <summary>How long the validators wait for the proposal of a round. A block that takes longer is late.</summary>
+    public Func<uint, TimeSpan> ProposeTimeout { get; init; } = _ => TimeSpan.MaxValue;
 
     /// <summary>Whether the node is far behind others. What fails meanwhile is no fault of this entity.</summary>
     public Func<bool> IsCatchingUp { get; init; } = () => false;
@@ -89,7 +86,7 @@ public sealed class BlockMaker : JournaledActor
     /// <summary>Names the entity in the journal.</summary>
     public static string GetPersistenceId(PublicKey validator) => $"block-maker-{validator}";
 
-    protected override WorkerHealth? FindFault() => health.FindFault(Now);
+    protected override EntityFault? FindFault() => health.FindFault(Now);
 
     protected override string Describe()
     {
@@ -263,9 +260,9 @@ public sealed class BlockMaker : JournaledActor
 
     private void NoteRound(Order order, bool isAlone, string? failure)
     {
-        var limit = isAlone ? null : settings.Timeouts?.Of(Step.Propose, order.Request.Round);
+        var limit = isAlone ? TimeSpan.MaxValue : settings.ProposeTimeout(order.Request.Round);
         if (settings.IsCatchingUp()) health.Reset();
-        else health.Note(Now, Now - order.ReceivedAt, limit ?? TimeSpan.MaxValue, failure);
+        else health.Note(Now, Now - order.ReceivedAt, limit, failure);
     }
 
     private void Trace(Assembled assembled)

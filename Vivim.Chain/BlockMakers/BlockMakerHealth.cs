@@ -1,5 +1,4 @@
-using Vivim.Actors.Workers;
-using Vivim.Chain.Workers;
+using Vivim.Actors.Sharding;
 
 namespace Vivim.Chain.BlockMakers;
 
@@ -39,6 +38,6 @@ internal sealed class BlockMakerHealth
     public void Reset() => missed.Reset();
 
     /// <returns>Null if the block maker keeps its rounds, or has none.</returns>
-    public WorkerHealth? FindFault(TimeSpan now) =>
-        missed.IsFault(now) ? new(HealthStatus.Degraded, $"it has missed its last {missed.Count} rounds: {missed.Cause}") : null;
+    public EntityFault? FindFault(TimeSpan now) =>
+        missed.IsFault(now) ? new(EntityHealth.Degraded, $"it has missed its last {missed.Count} rounds: {missed.Cause}") : null;
 }

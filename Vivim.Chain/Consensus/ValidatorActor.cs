@@ -4,7 +4,6 @@ using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Health;
 using Vivim.Actors.Sharding;
-using Vivim.Actors.Workers;
 using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
@@ -108,7 +107,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
 
     protected override string Describe() => $"{Did.OfKey(key.PublicKey)}: {core.Describe()}";
 
-    protected override WorkerHealth? FindFault() => health.FindFault(core.GetPosition());
+    protected override EntityFault? FindFault() => health.FindFault(core.GetPosition());
 
     private void ReadRowAndTip()
     {

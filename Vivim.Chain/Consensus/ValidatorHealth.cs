@@ -1,5 +1,4 @@
-using Vivim.Actors.Workers;
-using Vivim.Chain.Workers;
+using Vivim.Actors.Sharding;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
@@ -58,7 +57,7 @@ internal sealed class ValidatorHealth(PublicKey key)
     }
 
     /// <returns>Null if the validator does its part, or has none.</returns>
-    public WorkerHealth? FindFault(ValidatorPosition position)
+    public EntityFault? FindFault(ValidatorPosition position)
     {
         if (tip is null || tip.Validators.IndexOf(key) < 0) return null;
         var waited = now - heightBegun;
@@ -67,19 +66,19 @@ internal sealed class ValidatorHealth(PublicKey key)
             // A new incarnation hands its decision to the ledger again.
             var stall = $"no block for {waited.TotalSeconds:N0} s";
             return position.HasDecided
-                ? new(HealthStatus.Unhealthy, $"{stall}: it has decided the height, but the ledger has not committed it")
-                : new(HealthStatus.Degraded, $"{stall}: {Explain(tip, position, "the validators do not agree on a block")}");
+                ? new(EntityHealth.Unhealthy, $"{stall}: it has decided the height, but the ledger has not committed it")
+                : new(EntityHealth.Degraded, $"{stall}: {Explain(tip, position, "the validators do not agree on a block")}");
         }
 
         if (unsigned.IsFault(now))
         {
             var cause = Explain(tip, position, "others decide them before this node has received and judged them");
-            return new(HealthStatus.Degraded, $"it has signed none of the last {unsigned.Count} blocks: {cause}");
+            return new(EntityHealth.Degraded, $"it has signed none of the last {unsigned.Count} blocks: {cause}");
         }
 
         if (!lostTurns.IsFault(now)) return null;
         return new(
-            HealthStatus.Degraded,
+            EntityHealth.Degraded,
             $"its last {lostTurns.Count} turns to propose have passed without a block: "
             + Explain(tip, position, "its block maker is late, its messages do not arrive, or this node's clock is wrong"));
     }

@@ -17,6 +17,7 @@ using Vivim.Chain.Workers;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 
@@ -127,7 +128,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             StepDeadline = settings.Timeouts.Propose / 8,
             Capacity = needs.Capacity,
             Clock = node.Clock,
-            Timeouts = settings.Timeouts,
+            ProposeTimeout = round => settings.Timeouts.Of(Step.Propose, round),
             IsCatchingUp = needs.Known.IsCatchingUp,
         };
         var makers = await Sharding.StartAsync(

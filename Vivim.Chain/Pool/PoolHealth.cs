@@ -1,5 +1,4 @@
-using Vivim.Actors.Workers;
-using Vivim.Chain.Workers;
+using Vivim.Actors.Sharding;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Pool;
@@ -27,7 +26,7 @@ internal sealed class PoolHealth
     public void Reset() => turnedAway.Reset();
 
     /// <returns>Null if the partition admits transactions, or gets no valid ones.</returns>
-    public WorkerHealth? FindFault(TimeSpan now) => turnedAway.IsFault(now)
-        ? new(HealthStatus.Degraded, $"it has turned away the last {turnedAway.Count} submissions: {turnedAway.Cause}")
+    public EntityFault? FindFault(TimeSpan now) => turnedAway.IsFault(now)
+        ? new(EntityHealth.Degraded, $"it has turned away the last {turnedAway.Count} submissions: {turnedAway.Cause}")
         : null;
 }

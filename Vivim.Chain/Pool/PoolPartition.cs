@@ -4,7 +4,6 @@ using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Sharding;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Branches;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger;
@@ -142,7 +141,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
             + $"{taken} of {settings.Limits.Places} places taken, {parked} by parked ones";
     }
 
-    protected override WorkerHealth? FindFault() => health.FindFault(Now);
+    protected override EntityFault? FindFault() => health.FindFault(Now);
 
     private void ReadBack(TransactionsAdmitted admitted)
     {

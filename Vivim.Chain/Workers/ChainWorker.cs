@@ -48,7 +48,7 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
     public override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
     {
         var checkedOne = entity();
-        if (await Check(checkedOne, cancellationToken) is { } status) return new WorkerHealth(status.Health, status.Message);
+        if (await Check(checkedOne, cancellationToken) is { } status) return new WorkerHealth(Convert(status.Health), status.Message);
 
         // Its keeper restarts a failing entity anyway, so one more restart would not help.
         var silence = $"{NameOf(checkedOne)} did not answer within {AnswerLimit.TotalSeconds:0.##} s";
@@ -87,6 +87,13 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
             throw new TimeoutException($"{NameOf(asked)} {failure}{cause}", e);
         }
     }
+
+    private static HealthStatus Convert(EntityHealth health) => health switch
+    {
+        EntityHealth.Healthy => HealthStatus.Healthy,
+        EntityHealth.Unhealthy => HealthStatus.Unhealthy,
+        _ => HealthStatus.Degraded,
+    };
 
     private static string NameOf(ChainEntity asked) => $"{asked.Name} in {asked.Region.Path.ToStringWithoutAddress()}";
 

@@ -1,5 +1,4 @@
 using Vivim.Actors.Sharding;
-using Vivim.Actors.Workers;
 
 namespace Vivim.Tests.Actors.Sharding;
 
@@ -14,7 +13,7 @@ public sealed class EntitySerializerTests : SerializerTests
             ["check-entity/1"] = new CheckEntity("3"),
             ["restart-entity/1"] = new RestartEntity("3", "did:key:z6Mk"),
             ["crash-entity/1"] = new CrashEntity("äß – 漢", ""),
-            ["entity-status/1"] = new EntityStatus("a life", "12 transactions pending", "node2") { Health = HealthStatus.Degraded },
+            ["entity-status/1"] = new EntityStatus("a life", "12 transactions pending", "node2") { Health = EntityHealth.Degraded },
         };
         // A failure comes back as another exception: see SerializersTests.
         Assert.Equal(EntitySerializer.Forms.Select(form => form.Manifest).Order(), forms.Keys.Append("failure/1").Order());

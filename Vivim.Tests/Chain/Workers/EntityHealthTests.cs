@@ -1,4 +1,4 @@
-using Vivim.Actors.Workers;
+using Vivim.Actors.Sharding;
 using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
@@ -43,9 +43,9 @@ public sealed class EntityHealthTests
         Assert.Null(validator.FindFault(Waiting));
         Pass(seconds: 30);
         Commit(isCertified: false);
-        AssertFault(HealthStatus.Degraded, "it has signed none of the last 101 blocks: others decide", validator.FindFault(Waiting));
+        AssertFault(EntityHealth.Degraded, "it has signed none of the last 101 blocks: others decide", validator.FindFault(Waiting));
         var restored = Waiting with { Row = SignerRow.ClosedAt(500) };
-        AssertFault(HealthStatus.Degraded, "its signer row is at height 500", validator.FindFault(restored));
+        AssertFault(EntityHealth.Degraded, "its signer row is at height 500", validator.FindFault(restored));
 
         // A distant validator votes, but the certificates have only the fastest.
         var vote = new Vote(VoteType.Prevote, tip.Height + 1, 0, tip.BlockId, Own, default);
@@ -63,7 +63,7 @@ public sealed class EntityHealthTests
             Commit(isCertified: true, round: 1);
         }
 
-        AssertFault(HealthStatus.Degraded, "its last 3 turns to propose", validator.FindFault(Waiting));
+        AssertFault(EntityHealth.Degraded, "its last 3 turns to propose", validator.FindFault(Waiting));
         Commit(isCertified: true);
         Assert.Null(validator.FindFault(Waiting));
     }
@@ -75,11 +75,11 @@ public sealed class EntityHealthTests
         Pass(seconds: 61);
 
         AssertFault(
-            HealthStatus.Degraded,
+            EntityHealth.Degraded,
             $"no block for 61 s: it lacks a quorum, since it hears nothing from {Did.OfKey(silent[0])}, {Did.OfKey(silent[1])}",
             validator.FindFault(Waiting with { Unheard = silent }));
-        AssertFault(HealthStatus.Degraded, "do not agree", validator.FindFault(Waiting with { Unheard = [silent[0]] }));
-        AssertFault(HealthStatus.Unhealthy, "the ledger has not committed", validator.FindFault(Waiting with { HasDecided = true }));
+        AssertFault(EntityHealth.Degraded, "do not agree", validator.FindFault(Waiting with { Unheard = [silent[0]] }));
+        AssertFault(EntityHealth.Unhealthy, "the ledger has not committed", validator.FindFault(Waiting with { HasDecided = true }));
     }
 
     [Theory]
@@ -105,7 +105,7 @@ public sealed class EntityHealthTests
         Assert.Null(pool.FindFault(At(50)));
         pool.Note(At(50), isNew: false, Full);
         pool.Note(At(51), isNew: false, refusal: null);
-        AssertFault(HealthStatus.Degraded, "it has turned away the last 31 submissions: it is full", pool.FindFault(At(51)));
+        AssertFault(EntityHealth.Degraded, "it has turned away the last 31 submissions: it is full", pool.FindFault(At(51)));
 
         pool.Note(At(52), isNew: true, refusal: null);
         Assert.Null(pool.FindFault(At(52)));
@@ -119,7 +119,7 @@ public sealed class EntityHealthTests
         Assert.Null(pool.FindFault(At(100)));
 
         foreach (var second in new[] { 100, 120, 140 }) pool.NoteFailure(At(second), "no ledger");
-        AssertFault(HealthStatus.Degraded, "no ledger", pool.FindFault(At(200)));
+        AssertFault(EntityHealth.Degraded, "no ledger", pool.FindFault(At(200)));
         Assert.Null(pool.FindFault(At(201)));
         pool.NoteFailure(At(201), "no ledger");
         Assert.Null(pool.FindFault(At(201)));
@@ -137,15 +137,15 @@ public sealed class EntityHealthTests
             maker.Note(At(second), At(elapsed), limit: At(1), failure: null);
         }
 
-        AssertFault(HealthStatus.Degraded, "it has missed its last 3 rounds: the last block took 3", maker.FindFault(At(second)));
+        AssertFault(EntityHealth.Degraded, "it has missed its last 3 rounds: the last block took 3", maker.FindFault(At(second)));
     }
 
     private static TimeSpan At(int second) => TimeSpan.FromSeconds(second);
 
-    private static void AssertFault(HealthStatus status, string part, WorkerHealth? fault)
+    private static void AssertFault(EntityHealth status, string part, EntityFault? fault)
     {
-        Assert.Equal(status, fault?.Status);
-        Assert.Contains(part, fault?.Message, StringComparison.Ordinal);
+        Assert.Equal(status, fault?.Health);
+        Assert.Contains(part, fault?.Cause, StringComparison.Ordinal);
     }
 
     private ValidatorHealth StartValidator(PublicKey key)

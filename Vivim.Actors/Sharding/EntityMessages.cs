@@ -26,9 +26,29 @@ public sealed record CrashEntity(string Entity, string By) : IEntityMessage;
 
 /// <summary>Answer to <see cref="CheckEntity"/>.</summary>
 /// <param name="Incarnation">The unique id of this incarnation.</param>
-/// <param name="Message">A human-readable description.</param>
+/// <param name="Message">A human-readable description. It begins with the cause of a fault.</param>
 /// <param name="Node">The name of the node that runs the entity.</param>
-public sealed record EntityStatus(string Incarnation, string Message, string Node) : IEntityForm;
+public sealed record EntityStatus(string Incarnation, string Message, string Node) : IEntityForm
+{
+    /// <summary>Whether the entity does its work.</summary>
+    public EntityHealth Health { get; init; }
+}
+
+/// <summary>How well an entity that answers does its work. The numbers are on the wire.</summary>
+public enum EntityHealth
+{
+    Healthy = 0,
+
+    /// <summary>It does not do its work, and a restart would not help.</summary>
+    Degraded = 1,
+
+    /// <summary>It does not do its work, and a restart may help.</summary>
+    Unhealthy = 2,
+}
+
+/// <summary>Why an entity does not do its work.</summary>
+/// <param name="Cause">A human-readable sentence.</param>
+public sealed record EntityFault(EntityHealth Health, string Cause);
 
 /// <summary>The exception that an actor throws when it is asked to crash.</summary>
 public sealed class CrashedOnPurposeException(string by) : Exception($"crashed on purpose by {by}");

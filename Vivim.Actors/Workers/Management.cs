@@ -35,7 +35,7 @@ public sealed record Tunable(string Name, ulong Least, ulong Most)
 }
 
 /// <summary>
-/// What agents may change about a worker (docs/guides/operations-agent.md). Its jobs and signs declare the rest.
+/// What agents may change about a worker (docs/guides/health-agent.md). Its jobs and signs declare the rest.
 /// </summary>
 /// <param name="Pause">Lowering a limit slows a worker as a pause does, and so takes the same permission.</param>
 public sealed record Management(Permission Pause, IReadOnlyList<Tunable> Tunables)

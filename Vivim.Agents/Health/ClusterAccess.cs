@@ -92,12 +92,12 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
 
     /// <summary>Begins to move a worker to a node or, with an empty name, back to its usual place.</summary>
     /// <exception cref="NothingDoneException">The worker cannot run there.</exception>
-    public async Task Move(string worker, string node, CancellationToken cancellation)
+    public void Move(string worker, string node)
     {
         if (workers.Value.Registry.TypeOf(worker) is not { IsMovable: true }) throw new NothingDoneException($"{worker} cannot move");
         if (node.Length > 0) RequireUp(node);
-        await Task.WhenAll(
-            ListUp().Select(one => Request<bool>(one, NodeEndpoint.PlaceWorker, new Placement(worker, node), cancellation)));
+        var message = CreateMessage(WorkerMessage.Everyone, NodeEndpoint.PlaceWorker, new Placement(worker, node));
+        workers.Value.Bus.Broadcast(message, NodeEndpoint.TypeName);
     }
 
     /// <exception cref="NothingDoneException">The node is absent.</exception>
@@ -187,17 +187,19 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
 
     private async Task<T> Request<T>(string node, string type, object argument, CancellationToken cancellation)
     {
-        var request = new WorkerMessage(
-            Id: $"{Guid.NewGuid():n}",
-            From: NodeEndpoint.TypeName,
-            To: NodeEndpoint.GetAddress(node),
-            type,
-            JsonSerializer.SerializeToUtf8Bytes(argument),
-            MessagePriority.Normal,
-            AnswerTimeout,
-            CorrelationId: null,
-            clock.GetUtcNow());
+        var request = CreateMessage(NodeEndpoint.GetAddress(node), type, argument);
         var answer = await workers.Value.Bus.Request(request).WaitAsync(cancellation);
         return JsonSerializer.Deserialize<T>(answer.Payload.Span)!;
     }
+
+    private WorkerMessage CreateMessage(string to, string type, object argument) => new(
+        Id: $"{Guid.NewGuid():n}",
+        From: NodeEndpoint.TypeName,
+        to,
+        type,
+        JsonSerializer.SerializeToUtf8Bytes(argument),
+        MessagePriority.Normal,
+        AnswerTimeout,
+        CorrelationId: null,
+        clock.GetUtcNow());
 }

@@ -4,7 +4,7 @@ namespace Vivim.Agents.Health;
 
 /// <summary>
 /// Finds the issues in successive readings, and tells lasting ones from transient ones
-/// (docs/guides/operations-agent.md). A deterministic core.
+/// (docs/guides/health-agent.md). A deterministic core.
 /// </summary>
 /// <param name="gracePeriod">How long supervision and redialling get to solve a problem by themselves.</param>
 /// <param name="emptyBlockInterval">The pause between the blocks of an idle chain, unless a node reports another.</param>

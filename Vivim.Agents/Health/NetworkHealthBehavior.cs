@@ -10,7 +10,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Agents.Health;
 
 /// <summary>
-/// Watches the cluster, keeps its incidents, and proposes remedies for lasting problems (docs/guides/operations-agent.md).
+/// Watches the cluster, keeps its incidents, and proposes remedies for lasting problems (docs/guides/health-agent.md).
 /// </summary>
 internal sealed class NetworkHealthBehavior(
     ClusterAccess cluster,

@@ -99,7 +99,7 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
         [Worker, ToolSchema.Text("node", "The node's name."), Trial.Figure],
         async (arguments, _, cancellation) =>
         {
-            await cluster.Move(await Require(arguments, cancellation), arguments.GetText("node"), cancellation);
+            cluster.Move(await Require(arguments, cancellation), arguments.GetText("node"));
             return [];
         }) with
     {
@@ -140,12 +140,10 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
         {
             var worker = GetWorker(arguments);
             var former = arguments.TryGetProperty(value.Name, out _) ? (ulong)arguments.GetNumber(value.Name) : TuneWorker.Reset;
-            await (arguments.GetText(change.Name) switch
-            {
-                Count => cluster.Scale(worker, (int)former, by, cancellation),
-                Place => cluster.Move(worker, node: "", cancellation),
-                var name => cluster.Tune(new TuneWorker(worker, name, former, by), cancellation),
-            });
+            var name = arguments.GetText(change.Name);
+            if (name == Place) cluster.Move(worker, node: "");
+            else if (name == Count) await cluster.Scale(worker, (int)former, by, cancellation);
+            else await cluster.Tune(new TuneWorker(worker, name, former, by), cancellation);
             return """{"changed":true}""";
         }
     }

@@ -37,6 +37,11 @@ internal sealed class CommunityNode : IAsyncDisposable
         TemporaryFolder folder, params (string Key, string Value)[] settings) =>
         new(await InnerGateway.StartAsync(folder.PathOf("data"), [], [("genesis.block-interval", "250ms"), .. settings]));
 
+    /// <summary>Starts a node with a further part.</summary>
+    public static async Task<CommunityNode> StartAsync(
+        TemporaryFolder folder, Vivim.Gateway.Wing wing, params (string Key, string Value)[] settings) =>
+        new(await InnerGateway.StartAsync(folder.PathOf("data"), [wing], [("genesis.block-interval", "250ms"), .. settings]));
+
     public static async Task<Hash256> PostAsync(Member author, string text) =>
         Hash256.FromHex((await author.PostAsync(new Draft(text))).TransactionId);
 

@@ -17,14 +17,24 @@ internal static class IdleAgentsBenchmark
 
     public static async Task<IdleAgentsReport[]> Run() => [await RunNode(agents: 0), await RunNode(agents: 1_000)];
 
-    private static async Task<IdleAgentsReport> RunNode(int agents)
+    /// <summary>Compares a node without agents to one with its default, the network-health agent.</summary>
+    public static async Task<IdleAgentsReport[]> RunDefault() =>
+        [await RunNode(agents: 0), await RunNode(agents: 0, hasHealthAgent: true)];
+
+    private static async Task<IdleAgentsReport> RunNode(int agents, bool hasHealthAgent = false)
     {
         await using var folder = await WorkFolder.CreateAsync(null);
         var names = Enumerable.Range(0, agents).Select(i => $"idle{i}").ToList();
         var settings = folder.PathOf("node.conf");
         var port = FreePort.Next();
         await File.WriteAllLinesAsync(
-            settings, [$"vivim.grpc.port = {port}", .. names.Select(name => $"vivim.agents.{name}.tools = current_time")]);
+            settings,
+            [
+                $"vivim.grpc.port = {port}",
+                $"vivim.agents.network-health.autostart = {hasHealthAgent}",
+                .. names.Select(name => $"vivim.agents.{name}.tools = current_time"),
+            ]);
+        var running = agents + (hasHealthAgent ? 1 : 0);
         string[] arguments = ["--data", folder.PathOf("data"), "--http-port", $"{FreePort.Next()}", "--config", settings];
         using var node = LoggedProcess.Start([.. BuiltProgram.Gateway(), .. arguments], folder.PathOf("node.log"));
         try
@@ -38,11 +48,11 @@ internal static class IdleAgentsBenchmark
             foreach (var name in names) await control.StartAgentAsync(new() { Name = name });
             await Wait.UntilAsync(
                 async () =>
-                    (await control.ListAgentsAsync(new())).Agents.Count(agent => agent.LastCycle is not null) == agents,
+                    (await control.ListAgentsAsync(new())).Agents.Count(agent => agent.LastCycle is not null) == running,
                 timeout,
                 "each agent has run a cycle",
                 default);
-            return await Measure(node.Id, agents);
+            return await Measure(node.Id, running);
         }
         finally
         {

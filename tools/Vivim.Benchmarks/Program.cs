@@ -2,6 +2,7 @@ using System.Text.Json;
 using Vivim.Benchmarks;
 using Vivim.Benchmarks.Ageing;
 using Vivim.Benchmarks.Comparison;
+using Vivim.Benchmarks.Drills;
 using Vivim.Benchmarks.Moderation;
 using Vivim.Protocol.Errors;
 
@@ -53,6 +54,9 @@ if (args is ["record", var target, .. var recorded])
 object? report = args switch
 {
     ["agents"] => new { idle = await IdleAgentsBenchmark.Run(), logging = await DecisionLogBenchmark.Run() },
+    ["agents", "default"] => await IdleAgentsBenchmark.RunDefault(),
+    ["drills", "healthy", var time] when int.TryParse(time, out var count) && count > 0 => await DrillsBenchmark.RunHealthy(count),
+    ["drills", .. { Length: <= 1 } only] => await DrillsBenchmark.Run(only.FirstOrDefault("")),
     ["ai", var portkey] => await AiBenchmark.Run(portkey),
     ["messages", "stored"] => await MessagesBenchmark.RunStored(),
     ["messages", "direct"] => await DirectMessageBenchmark.Run(),
@@ -117,7 +121,8 @@ if (report is null)
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project tools/Vivim.Benchmarks -- [record FILE] "
         + "compare [BLUESKY-FOLDER]|scale|chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster|calls]|pages|counts|"
+        + "agents [default]|drills [NAME|healthy MINUTES]|"
+        + "chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster|calls]|pages|counts|"
         + "checksums|gossip|mcp|messages [direct|stored|receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "moderation TEXTS-FOLDER [HARMLESS-FILE...]|train TEXTS-FOLDER OUTPUT-FILE [MODEL-FOLDER]|"
         + "ageing MINUTES CSV-FILE [leaks]|"

@@ -188,6 +188,54 @@ public sealed class LoopTests : IAsyncLifetime
         await AdvanceUntil(() => host.Problem is null);
     }
 
+    [Fact]
+    public async Task A_calls_time_on_a_thread_holds_the_next_call_back_until_the_share_is_raised()
+    {
+        var host = Host(new(MaxCpuPercent: 1));
+
+        Assert.True(await host.RunCall(Occupy, default));
+        var next = host.RunCall(() => Task.FromResult(true), default);
+
+        Assert.False(next.IsCompleted);
+        Assert.True(host.Usage.IsHeldBack);
+        host.SetLimits(new(MaxCpuPercent: 100));
+        time.Advance(Second);
+        Assert.True(await next);
+    }
+
+    [Fact]
+    public async Task A_fork_is_charged_for_its_time_on_a_thread_and_not_for_its_wait()
+    {
+        var host = Host(new(MaxCpuPercent: 1));
+        var waited = new TaskCompletionSource();
+        var charged = new ConcurrentQueue<TimeSpan>();
+        var waiting = new ThreadTime(charged.Enqueue).Measure(async () =>
+        {
+            await waited.Task;
+            return true;
+        });
+
+        _ = host.Start([new("work", step =>
+        {
+            step.Fork("busy", _ => Occupy());
+            return Rest(step);
+        })]);
+
+        await Until(() => host.Usage.GetDelay() > TimeSpan.Zero);
+        Assert.Single(charged);
+        waited.SetResult();
+        await waiting;
+        Assert.Equal(2, charged.Count);
+    }
+
+    /// <summary>After a first wait, it takes twice the 100 ms that a share of one percent can save up.</summary>
+    private static async Task<bool> Occupy()
+    {
+        await Task.Yield();
+        Thread.Sleep(200);
+        return true;
+    }
+
     private static Task Rest(LoopStep step) => step.Idle(new TaskCompletionSource().Task);
 
     private static Task Until(Func<bool> condition) => Eventually.Async(() => Task.FromResult(condition()));

@@ -174,6 +174,34 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
         await Eventually.Async(async () => await Report("test-0") is { State: WorkerState.Running, Incarnation: 2 });
     }
 
+    [Fact]
+    public async Task Calls_wait_for_the_workers_memory_and_end_at_its_timeout()
+    {
+        await Host(limits => limits with { MaxMemoryBytes = WorkerConfig.MinMemoryBytes, Timeout = TimeSpan.FromSeconds(2) });
+        await Fix(1);
+        var begun = 0;
+        effects.Call = cancellation => Interlocked.Increment(ref begun) == 1 ? Task.Delay(Timeout.Infinite, cancellation) : Task.CompletedTask;
+        var large = WorkerCalls.Run(Sys, region, new(Type, "echo", new byte[WorkerConfig.MinMemoryBytes]), null, default);
+        await Eventually.Async(() => Task.FromResult(begun == 1));
+
+        await await BeginCall(1);
+
+        Assert.Equal(2UL, (await Report("test-0")).Metrics.Calls);
+        Assert.Contains("longer than 00:00:02", (await Assert.ThrowsAsync<WorkerRequestException>(() => large)).Message);
+    }
+
+    [Fact]
+    public async Task An_agent_scales_only_a_number_that_nobody_has_fixed()
+    {
+        await Host();
+
+        Assert.True((await Suggest(3)).State is { Count: 3, IsFixed: false });
+        await Fix(2);
+        Assert.Contains("has fixed", (await Suggest(4)).Refusal);
+
+        Task<ScaleReport> Suggest(int count) => region.Ask<ScaleReport>(new SetScale(Type, count, "a") { IsSuggestion = true }, Patience);
+    }
+
     /// <summary>Returns a call once its output has arrived.</summary>
     private async Task<Task<ReadOnlyMemory<byte>>> BeginCall(byte request, CancellationToken cancellation = default)
     {
@@ -184,7 +212,7 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
         return call;
     }
 
-    private async Task Host()
+    private async Task Host(Func<WorkerConfig, WorkerConfig>? limit = null)
     {
         var cluster = Cluster.Get(Sys);
         await cluster.JoinAsync(cluster.SelfAddress);
@@ -195,6 +223,7 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
             RetryPolicy = new RetryPolicy(3, Short, Short, 0),
             Timeout = Patience,
         };
+        template = limit?.Invoke(template) ?? template;
         var scale = new ScaleLimits(1, 4) { GrowAfterSamples = 2, ShrinkAfterSamples = 3 };
         var registry = new WorkerRegistry("here", [new WorkerType(template, 4, _ => new ScriptedWorker(effects)) { Scale = scale }]);
         var turns = new WorkerTurns(4);

@@ -27,6 +27,10 @@ public sealed class WorkerSerializerTests : SerializerTests
         ["RestartWorker"] = "restart-worker/1",
         ["WorkerOrdered"] = "worker-ordered/1",
         ["OrderWorker"] = "order-worker/1",
+        ["WorkerTuned"] = "worker-tuned/1",
+        ["TuneWorker"] = "tune-worker/1",
+        ["TuneAnswer"] = "tune-answer/1",
+        ["ProbeWorker"] = "probe-worker/1",
         ["CrashWorker"] = "crash-worker/1",
         ["RetireWorker"] = "retire-worker/1",
         ["OfferCall"] = "offer-call/1",
@@ -47,7 +51,7 @@ public sealed class WorkerSerializerTests : SerializerTests
     /// <summary>Records that are no messages: settings, parts of messages, what the cores work with.</summary>
     private static readonly Type[] NoMessages =
     [
-        typeof(Job),
+        typeof(Job), typeof(Sign), typeof(Tunable), typeof(Management), typeof(TunedSetting),
         typeof(MessageForm), typeof(RetryPolicy), typeof(WorkerConfig), typeof(WorkerType), typeof(ScaleLimits), typeof(WorkerSettings),
         typeof(WorkerHealth), typeof(WorkerMetrics), typeof(WorkerChange), typeof(TaskAttempt),
         typeof(WorkerTask), typeof(TaskLease), typeof(Schedule), typeof(ScheduleState), typeof(IntervalTimes), typeof(CronTimes),
@@ -107,6 +111,7 @@ public sealed class WorkerSerializerTests : SerializerTests
             new TaskBookSaved(new TaskBookState(U64(), Flag(), U64(), U64(), U64(), List(Task), List(Task), List(State))
             {
                 Order = Order(),
+                Tuning = Tuning(),
             }),
             new WakeWorker(Text()),
             new SubmitTask(Text(), Text(), Text(), Text(), I64()),
@@ -116,6 +121,10 @@ public sealed class WorkerSerializerTests : SerializerTests
             new RestartWorker(Text(), Text()),
             Order(),
             new OrderWorker(Text(), Order()),
+            Tuning(),
+            new TuneWorker(Text(), Text(), U64(), Text()),
+            new TuneAnswer(Text()),
+            new ProbeWorker(Text()),
             new CrashWorker(Text(), Text()),
             new RetireWorker(Text()),
             new CallWorker(Text(), Text(), Encoding.UTF8.GetBytes(Text())),
@@ -125,7 +134,7 @@ public sealed class WorkerSerializerTests : SerializerTests
             new WorkerRetired(Text()),
             new FindTask(Text(), Text()),
             new ReadScale(Text()),
-            new SetScale(Text(), Int(), Text()),
+            new SetScale(Text(), Int(), Text()) { IsSuggestion = Flag() },
             Scale(),
             new ScaleReport(Scale(), Int(), Int(), random.NextDouble(), Text()),
             new ListTasks(Text(), Flag() ? OneOf<TaskPhase>() : null, Text(), Int()),
@@ -178,6 +187,8 @@ public sealed class WorkerSerializerTests : SerializerTests
             Flag() ? new IntervalTimes(random.Next(1, 1_000_000)) : new CronTimes($"{random.Next(60)} * * * *"),
             OneOf<MissedRuns>());
 
+        private WorkerTuned Tuning() => new(List(() => new TunedSetting(Text(), U64(), Text())));
+
         private ScheduleState State() => new(Schedule(), I64());
 
         private WorkerReport Report() => new(
@@ -200,6 +211,9 @@ public sealed class WorkerSerializerTests : SerializerTests
             new WorkerHealth(OneOf<HealthStatus>(), Text()),
             new WorkerMetrics(U64(), U64(), Int(), Int(), Span(), Span(), U64()),
             List(State),
-            List(() => new WorkerChange(OneOf<WorkerState>(), OneOf<WorkerState>(), I64(), Text())));
+            List(() => new WorkerChange(OneOf<WorkerState>(), OneOf<WorkerState>(), I64(), Text())))
+        {
+            Controls = new() { HeldBack = Flag() },
+        };
     }
 }

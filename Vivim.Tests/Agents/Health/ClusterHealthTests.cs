@@ -1,3 +1,4 @@
+using Vivim.Benchmarks.Drills;
 using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Keys;
@@ -17,7 +18,7 @@ public sealed class ClusterHealthTests(PreparedNetwork prepared) : IClassFixture
 
     /// <summary>Both nodes have each fault, so one of the repairs crosses the cluster wherever the agent runs.</summary>
     [Fact]
-    public async Task The_agent_repairs_the_links_and_backups_of_all_nodes_and_reports_a_missing_node()
+    public async Task The_agent_repairs_the_links_and_backups_of_all_nodes_moves_a_worker_and_reports_a_missing_node()
     {
         Need.Postgres();
         await using var peer = new TestPeer();
@@ -63,8 +64,23 @@ public sealed class ClusterHealthTests(PreparedNetwork prepared) : IClassFixture
         await AwaitTwoActs("make_backup");
         Assert.Equal(before + 2, BackupFolder.List(backups).Count);
 
+        // A move that does not bring a banned peer back is rolled back.
+        var home = await ReadPlace();
+        var away = home == "node1" ? "node2" : "node1";
+        await first.Client.OperatePeers(key).BanAsync(peer.Id, "for good");
+        await AwaitReport("by an operator's ban");
+        await agents.Define("mover", "tools=move_worker", "level=autonomous", "on-demand=true");
+        await agents.StartAgentAsync(new() { Name = "mover" });
+        var move = $$"""move_worker {"worker":"governance-0","node":"{{away}}","figure":"p2pconnect-node1/missing-peers"}""";
+        await agents.AssignTaskAsync(new() { Capability = "mover", Input = move });
+        await Eventually.ValueAsync(ReadPlace, node => node == away, node => $"it is on {node}", TimeSpan.FromMinutes(1));
+        await Eventually.ValueAsync(ReadPlace, node => node == home, node => $"it is on {node}", TimeSpan.FromMinutes(2));
+        Assert.NotEmpty((await second.Client.OperateAgents(key).ListIncidentsAsync(new() { Open = true })).Incidents);
+
         await second.StopAsync();
         await AwaitReport("problem: node node2 is unreachable or missing");
+
+        async Task<string> ReadPlace() => (await workers.ListAsync()).Workers.Single(one => one.WorkerId == "governance-0").Node;
 
         Task AwaitTwoActs(string tool) => Eventually.ValueAsync(
             () => agents.ListDecisionsAsync(new()),

@@ -9,7 +9,7 @@ namespace Vivim.Cli.Demo;
 
 /// <summary>
 /// On a node of its own, and without an API key, an agent notices a failed worker and proposes a remedy.
-/// It acts only after an approval, checks the result, and leaves a log that passes the audit.
+/// At the level advisory, it acts only after an approval, checks the result, and leaves a log that passes the audit.
 /// </summary>
 internal sealed class AgentsDemo : DemoScript
 {
@@ -21,7 +21,7 @@ internal sealed class AgentsDemo : DemoScript
         vivim {
           workers.gc.retry { first-pause = 600s, longest-pause = 600s }
           network-health.grace-period = 2s
-          agents.network-health.interval = 1s
+          agents.network-health { interval = 1s, level = advisory }
         }
         """;
 
@@ -40,7 +40,7 @@ internal sealed class AgentsDemo : DemoScript
     public override async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         return await StepAsync("start a node", node.CommandLine, () => StartAsync(cancellationToken))
-            && await TypeAsync("start the agent", $"agents start {Agent}", DescribeAgent)
+            && await TypeAsync("its agent runs", $"agents show {Agent}", DescribeAgent)
             && await TypeAsync("crash a worker", $"workers crash {Worker}", _ => "this node would retry only in 10 minutes")
             && await StepAsync("the agent proposes", "vivim agents list", () => AwaitProposalAsync(cancellationToken))
             && await TypeAsync("it waits for you", $"workers show {Worker}", json => RequireWorker(json, "failed"))

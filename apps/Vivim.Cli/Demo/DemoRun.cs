@@ -1,14 +1,17 @@
+using System.Diagnostics;
+using Google.Protobuf;
 using Vivim.Cli.Load;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Proofs;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Demo;
 
 /// <summary>
-/// The whole promise in one run: a node of its own takes a social graph, is killed in the middle, loses nothing, and proves what it holds.
-/// Every step is a command line that anybody can type.
+/// The whole promise in one run: a node of its own takes a social graph, is killed in the middle, loses nothing, repairs itself,
+/// and proves what it holds. Every step is a command line that anybody can type.
 /// </summary>
 internal sealed class DemoRun : DemoScript
 {
@@ -19,6 +22,19 @@ internal sealed class DemoRun : DemoScript
     /// <summary>More than the registrations, so that what waits is follows.</summary>
     private const ulong PendingAtKill = 2 * People;
 
+    /// <summary>
+    /// The kill leaves every worker failed, and supervision restarts each within a second. The long pause leaves one to the
+    /// agent.
+    /// </summary>
+    private const string Settings = """
+        vivim {
+          workers.repucalc.retry { first-pause = 600s, longest-pause = 600s }
+          network-health.grace-period = 3s
+          agents.network-health.interval = 1s
+        }
+        """;
+
+    private static readonly TimeSpan RepairTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
 
     private readonly GatewayProcess node;
@@ -27,7 +43,9 @@ internal sealed class DemoRun : DemoScript
 
     /// <param name="show">Called after each step.</param>
     public DemoRun(string gateway, OpenCommandLine open, Action<DemoStep> show)
-        : base(open, show) => node = new GatewayProcess(gateway, Folder);
+        : base(open, show) => node = new GatewayProcess(gateway, Folder) { ConfigFile = ConfigFile };
+
+    private string ConfigFile => Path.Combine(Folder, "demo.conf");
 
     private string GenesisPath => Path.Combine(Folder, "demo-genesis.json");
 
@@ -68,6 +86,8 @@ internal sealed class DemoRun : DemoScript
                 $"vivim proof follow {a} {c} -o {AbsencePath}",
                 () => ProveAsync(a.ToString(), c.ToString(), AbsencePath, exists: false, cancellationToken))
             && await StepAsync(
+                "its agent has repaired a worker that the kill left down", "vivim agents incidents", () => AwaitRepairAsync(cancellationToken))
+            && await StepAsync(
                 "re-execute the whole chain", $"vivim chain verify --genesis {GenesisPath}", () => VerifyChainAsync(cancellationToken));
     }
 
@@ -79,6 +99,7 @@ internal sealed class DemoRun : DemoScript
 
     private async Task<string> StartAsync(CancellationToken cancellationToken)
     {
+        await File.WriteAllTextAsync(ConfigFile, Settings, cancellationToken);
         await node.StartAsync(cancellationToken);
         return $"ready at {node.Node.OriginalString.TrimEnd('/')}, process {node.ProcessId}";
     }
@@ -143,6 +164,25 @@ internal sealed class DemoRun : DemoScript
         return outcome.ExitCode == ExitCodes.Failure
             ? outcome.Message
             : throw new CommandFailedException("NOT_REFUSED", $"the proof with its last byte changed was accepted");
+    }
+
+    private async Task<string> AwaitRepairAsync(CancellationToken cancellationToken)
+    {
+        string[] command = ["agents", "incidents", "--limit", "100", "--key", Path.Combine(Folder, "keys", "operator.key")];
+        var clock = Stopwatch.StartNew();
+        while (clock.Elapsed < RepairTimeout)
+        {
+            var answer = Succeeded(await CommandAsync(command, cancellationToken)).Output;
+            var repairs =
+                from incident in JsonParser.Default.Parse<V1.ListIncidentsResponse>(answer).Incidents
+                from act in incident.Acts
+                where incident.Problem == "worker-failed/repucalc-local" && act.State == V1.DecisionState.Done
+                select $"{incident.Summary}; {act.Call.Tool}, {act.Note}";
+            if (repairs.FirstOrDefault() is { } repair) return repair;
+            await Task.Delay(TimeSpan.FromMilliseconds(200), cancellationToken);
+        }
+
+        throw new CommandFailedException("DEMO_FAILED", $"the agent has repaired nothing within {RepairTimeout.TotalSeconds} s");
     }
 
     private async Task<string> VerifyChainAsync(CancellationToken cancellationToken)

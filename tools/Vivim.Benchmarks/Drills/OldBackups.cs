@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Vivim.Storage.Backups;
 
-namespace Vivim.Tests.Agents.Health;
+namespace Vivim.Benchmarks.Drills;
 
 /// <summary>Makes backups overdue. No setting can, because the schedule must come before <c>old-after</c>.</summary>
 internal static class OldBackups

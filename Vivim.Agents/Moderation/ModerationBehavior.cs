@@ -210,7 +210,7 @@ internal sealed class ModerationBehavior(
         if (post.IsAwaitingDocument) throw ErrorReason.FeedBehind.Because();
 
         var violations = settings.Rules.Examine(post);
-        var certain = violations.FindAll(violation => violation.Confidence > ModerationCore.Suspected);
+        var certain = violations.FindAll(violation => violation.IsCertain);
         return certain.Count > 0
             ? certain.ConvertAll(violation => ProposeLabel(post, violation))
             : await suspicions.Decide(agent.Name, post, violations.FirstOrDefault(), cancellation);
@@ -260,7 +260,7 @@ internal sealed class ModerationBehavior(
     private Proposal DecideAppeal(IndexedPost post, LabelRecord? label)
     {
         if (label is null) return Close("the post has no such label of this agent");
-        if (settings.Rules.FindViolation(post, label.Value) is { } violation)
+        if (settings.Rules.FindViolation(post, label.Value) is { IsCertain: true } violation)
         {
             return Proposal.NoAction(
                 $"appeal rejected: the post still {violation.Reason}. To grant it, override the decision that set the label");

@@ -1,7 +1,14 @@
 namespace Vivim.Agents.Moderation;
 
 /// <summary>A rule that a post breaks. The reason never quotes the post.</summary>
-internal sealed record Violation(string Label, string Reason, double Confidence);
+internal sealed record Violation(string Label, string Reason, double Confidence)
+{
+    /// <summary>Whether the agent may label the post without a person. A count is never certain.</summary>
+    public bool IsCertain => Confidence > ModerationCore.Suspected;
+
+    /// <summary>Whether the post's copies break the rule too. They may mention other people, or nobody.</summary>
+    public bool CoversCopies { get; init; } = true;
+}
 
 /// <summary>The rules of the moderation agent (docs/guides/moderation.md). A limit of 0 turns its rule off.</summary>
 internal sealed record ModerationCore
@@ -17,7 +24,6 @@ internal sealed record ModerationCore
     public const double Suspected = 0.8;
 
     private const double ListConfidence = 0.99;
-    private const double FloodConfidence = 0.95;
 
     /// <summary>A reading list says something about each link, and a flood does not.</summary>
     private const int MinWordsPerLink = 3;
@@ -45,14 +51,15 @@ internal sealed record ModerationCore
         var violations = new List<Violation>();
         if ((FindTerm(text) ?? FindDomain(text)) is { } listed)
             violations.Add(new Violation(Prohibited, listed, ListConfidence));
-        if ((FindLinkFlood(text) ?? FindMentionFlood(mentions)) is { } flood)
+
+        // Honest posts exceed the counts too: a list of songs, thanks to a whole team, a cheer.
+        if ((FindLinkFlood(text) ?? FindRepetition(text.Words)) is { } flood)
         {
-            violations.Add(new Violation(Spam, flood, FloodConfidence));
+            violations.Add(new Violation(Spam, flood, Suspected));
         }
-        else if (FindRepetition(text.Words) is { } repetition)
+        else if (FindMentionFlood(mentions) is { } crowd)
         {
-            // A cheer repeats itself too.
-            violations.Add(new Violation(Spam, repetition, Suspected));
+            violations.Add(new Violation(Spam, crowd, Suspected) { CoversCopies = false });
         }
 
         return violations;

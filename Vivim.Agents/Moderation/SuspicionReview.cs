@@ -66,13 +66,12 @@ internal sealed class SuspicionReview(
         }
 
         List<Proposal> proposals = [];
-        if (suspicion is not null)
+        if (suspicion is not null) proposals.Add(Suspect(post, untrusted, suspicion));
+
+        // A classifier's warning brings the post before nobody, so it does not replace a rule's proposal.
+        if (byRule is not null && !proposals.Exists(proposal => proposal.IsSuspicion))
         {
-            proposals.Add(Suspect(post, untrusted, suspicion));
-        }
-        else if (byRule is not null)
-        {
-            proposals.Add(Propose(post, new Wave($"the post {byRule.Reason}", []), WaveLog.Copies, byRule.Label));
+            proposals.Add(Propose(post, byRule));
         }
 
         if (standing.IsNew && burst is null && settings.Waves.FindBurst(post, earlier) is { } found)
@@ -142,6 +141,14 @@ internal sealed class SuspicionReview(
             DecidedBy = LearningCore.Patterns,
             IsSuspicion = true,
         };
+    }
+
+    private static Proposal Propose(PostSketch post, Violation violation)
+    {
+        var reason = $"the post {violation.Reason}";
+        if (violation.CoversCopies) return Propose(post, new Wave(reason, []), WaveLog.Copies, violation.Label);
+        var call = ModerationTools.CreateLabelCall($"{post.Id}", violation.Label, violation.Reason);
+        return new Proposal(call, reason, violation.Confidence) { DecidedBy = LearningCore.Patterns, IsSuspicion = true };
     }
 
     private Proposal Suspect(PostSketch post, List<PostSketch> copies, Suspicion suspicion)

@@ -58,6 +58,7 @@ public sealed class ModerationCoreTests
             Enumerable.Range(0, times).Select(i => part.Replace("#", $"{i}", StringComparison.Ordinal)));
 
         Assert.Equal(isSpam ? ["spam"] : [], Examine(text).Select(violation => violation.Label));
+        Assert.DoesNotContain(Examine(text), violation => violation.IsCertain);
         Assert.Empty(new ModerationCore().Examine(new PostText(text), mentions: 16));
     }
 
@@ -65,6 +66,7 @@ public sealed class ModerationCoreTests
     public void Mentions_above_the_limit_are_spam_beside_any_other_label()
     {
         Assert.Empty(Examine("hello", mentions: 12));
+        Assert.True(Assert.Single(Examine("hello", mentions: 13)) is { IsCertain: false, CoversCopies: false });
         Assert.Equal(["prohibited", "spam"], Examine("scam", mentions: 13).Select(violation => violation.Label));
     }
 

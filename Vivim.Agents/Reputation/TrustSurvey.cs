@@ -19,6 +19,9 @@ internal sealed class TrustSurvey(
     /// <summary>A circle is reused for so many times the duration of building it. So a small one is always fresh.</summary>
     private const int ReuseFactor = 20;
 
+    /// <summary>How far trust spreads from the roots.</summary>
+    private const int TrustSteps = 2;
+
     private static readonly TimeSpan MaxReuse = TimeSpan.FromMinutes(5);
 
     private readonly Lock gate = new();
@@ -61,12 +64,16 @@ internal sealed class TrustSurvey(
             await Admit([founder], TrustBasis.Founder);
         }
 
-        // Trust takes two steps from the roots, and no more.
         var limit = circle.Members.Count + TrustCircle.MaxMembers;
-        var endorsedByRoots = circle.ListEndorsed();
-        await Admit(await residents.ListInvited(TrustCircle.MaxMembers, cancellation), TrustBasis.Invited, limit);
-        await Admit(endorsedByRoots, TrustBasis.Endorsed, limit);
-        await Admit(circle.ListEndorsed(), TrustBasis.Endorsed, limit);
+        var invited = await residents.ListInvited(TrustCircle.MaxMembers, cancellation);
+        for (var step = 0; step < TrustSteps; step++)
+        {
+            // Anybody may get hold of a link, so an invitation only spares an endorsed person the wait.
+            var endorsed = circle.ListEndorsed();
+            await Admit(endorsed.Intersect(invited), TrustBasis.Invited, limit);
+            await Admit(endorsed, TrustBasis.Endorsed, limit);
+        }
+
         return circle;
 
         async Task Admit(IEnumerable<Did> candidates, TrustBasis basis, int maxMembers = int.MaxValue)

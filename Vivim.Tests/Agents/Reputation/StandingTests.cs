@@ -49,23 +49,30 @@ public sealed class StandingTests : IDisposable
     }
 
     [Fact]
-    public async Task Only_a_followed_labelers_hiding_label_counts_until_it_is_lifted()
+    public async Task An_invitation_counts_once_endorsed_and_only_a_followed_labelers_hiding_label_until_it_is_lifted()
     {
         await using var node = await CommunityNode.StartAsync(folder, ("residents.policy", "invitation"));
+        var founderKey = node.CreateKey();
+        var founder = await node.RegisterAsync(founderKey);
         var annKey = node.CreateKey();
         var people = await Task.WhenAll(node.RegisterAsync(annKey), node.RegisterAsync(), node.RegisterAsync());
         var (ann, labeler, stranger) = (people[0], people[1], people[2]);
         node.Gateway.Node.Offers.Require<IFollowedLabelers>().Follow(labeler.Did);
-        var invitation = await node.Client.Residents(node.Gateway.OperatorKey).InviteAsync(uses: 1, TimeSpan.FromHours(1));
+        var invitation = await node.Client.Residents(node.Gateway.OperatorKey).InviteAsync(uses: 2, TimeSpan.FromHours(1));
+        await node.Client.Residents(founderKey).MoveInAsync(invitation.Code);
         await node.Client.Residents(annKey).MoveInAsync(invitation.Code);
-        var post = await CommunityNode.PostAsync(ann, "hello");
+        var post = await ReplyAsync(ann, await CommunityNode.PostAsync(founder, "welcome"));
+        await AwaitStandingAsync(node, founder.Did, found => found.Basis == TrustBasis.Founder);
+        await AwaitStandingAsync(node, ann.Did, found => found is { IsNew: true, IsTrusted: false, Points: 0 });
+
+        await Task.WhenAll(ReplyAsync(founder, post), founder.FollowAsync(ann.Did));
         await Task.WhenAll(labeler.LabelAsync(post, "spoiler", "the end"), stranger.LabelAsync(post, "spam", "no"));
         await AwaitStandingAsync(
-            node, ann.Did, found => found is { Basis: TrustBasis.Invited, IsTrusted: true, Points: 30 });
+            node, ann.Did, found => found is { Basis: TrustBasis.Invited, IsTrusted: true, Points: 50 });
 
         await labeler.LabelAsync(post, "spam", "an advertisement");
         var cited = (await node.Client.OperateReputation(node.Gateway.OperatorKey).GetAsync(ann.Did)).Standing;
-        Assert.Equal((5, false), (cited.Points, cited.IsTrusted));
+        Assert.Equal((25, false), (cited.Points, cited.IsTrusted));
         Assert.Equal(
             new() { Post = $"{post}", Labeler = $"{labeler.Did}", Value = "spam", Reason = "an advertisement" },
             Assert.Single(cited.Labels));

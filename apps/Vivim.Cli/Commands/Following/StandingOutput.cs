@@ -55,7 +55,7 @@ internal static class StandingOutput
         V1.TrustBasis.Seed => "named in reputation.seeds",
         V1.TrustBasis.Operator => "operates a validator",
         V1.TrustBasis.Founder => "the founder: the oldest active account",
-        V1.TrustBasis.Invited => "invited to live here",
+        V1.TrustBasis.Invited => "invited, and answered and followed by trusted people",
         V1.TrustBasis.Endorsed => "answered and followed by trusted people",
         _ => $"{basis}",
     };

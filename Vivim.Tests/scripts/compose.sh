@@ -133,7 +133,7 @@ worker_crashes() {
     docker compose exec -T node1 timeout $seconds vivim supervision watch --node-name node2 --path /system/sharding/workers/gc-node2 --last 6 | tee "$work/seen" || true
     ! grep -q 'restarting -> running' "$work/seen" || break
   done
-  for sight in 'CrashedOnPurposeException: crashed on purpose by did:key:' '(initialized -> failed)' '(failed -> restarting)' '(restarting -> running)'; do grep -qF -- "$sight" "$work/seen"; done
+  for sight in 'CrashedOnPurposeException: crashed on purpose by did:key:' 'gc-node2 failed -> restarting -> running'; do grep -qF -- "$sight" "$work/seen"; done
   for _ in $(seq 30); do
     [ "$(done_tasks)" -le "$before" ] || break
     sleep 1

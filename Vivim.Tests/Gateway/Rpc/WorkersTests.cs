@@ -103,6 +103,16 @@ public sealed class WorkersTests : IDisposable
             line => Assert.EndsWith("(failed -> restarting)", line, StringComparison.Ordinal),
             line => Assert.EndsWith("(restarting -> running)", line, StringComparison.Ordinal));
         var done = await DoneAsync(node);
+
+        using var stopFolded = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var folded = new SharedText();
+        var folding = new VivimCommand(new KeyStore(files.PathOf("keys")), folded, TextWriter.Null)
+            .RunAsync(["supervision", "watch", "--last", "100", .. At(node)], stopFolded.Token);
+        var story = $"{Gc} failed -> restarting -> running in ";
+        await Eventually.Async(() => Task.FromResult(folded.ToString().Contains(story, StringComparison.Ordinal)));
+        await stopFolded.CancelAsync();
+        Assert.Equal(ExitCodes.Success, await folding);
+        Assert.Matches($"{story}.*: CrashedOnPurposeException", folded.ToString());
         await Eventually.Async(async () => await DoneAsync(node) > done);
 
         // The first crash that was told from its beginning on, and what became of it.

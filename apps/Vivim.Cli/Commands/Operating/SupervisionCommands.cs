@@ -1,7 +1,5 @@
 using System.CommandLine;
-using Spectre.Console;
 using Vivim.Cli.Output;
-using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Operating;
@@ -14,7 +12,7 @@ internal static class SupervisionCommands
         .. Enum.GetValues<SupervisionKind>().Where(kind => kind != SupervisionKind.Unspecified),
     ];
 
-    private static readonly string[] KindNames = [.. Kinds.Select(NameOf)];
+    private static readonly string[] KindNames = [.. Kinds.Select(SupervisionLine.NameOf)];
 
     /// <summary>Events from before that an operator sees who names no number.</summary>
     private const uint DefaultLast = 10;
@@ -53,9 +51,9 @@ internal static class SupervisionCommands
         };
         var all = new Option<bool>("--all")
         {
-            Description = "Also what is routine: actors that start, stop or rest, workers that come up with their node",
+            Description = "Every event on its own line: each state change of a worker, and actors that start, stop or rest",
         };
-        const string description = "Show supervision events as they happen";
+        const string description = "Show supervision events as they happen, with a worker's changes in one line";
         var watch = ClusterCommands.Operate(vivim, "watch", description, async (operation, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
@@ -68,9 +66,18 @@ internal static class SupervisionCommands
             request.Kinds.AddRange((arguments.GetValue(kinds) ?? []).Select(name => Kinds[Array.IndexOf(KindNames, name)]));
             // Who asks for a kind gets all of it.
             request.SkipRoutine = request.Kinds.Count == 0 && !arguments.GetValue(all);
-            if (request.SkipRoutine)
+            if (request.SkipRoutine && !context.Terminal.IsJson)
+            {
                 context.Terminal.Remark(
-                    $"Until Ctrl+C you see what fails, moves, joins or leaves. With --all you see every start and stop too.");
+                    $"Until Ctrl+C you see what fails, moves, joins or leaves. With --all you see every single event.");
+                await context.ShowAsync(
+                    reading => SupervisionFolding.Fold(token => operation.WatchSupervisionAsync(request, token), reading),
+                    line => context.Terminal.Show(line, line.Write),
+                    isEndless: true,
+                    cancellationToken);
+                return;
+            }
+
             await context.ShowAsync(
                 reading => operation.WatchSupervisionAsync(request, reading),
                 item => Show(context.Terminal, item),
@@ -81,48 +88,30 @@ internal static class SupervisionCommands
         return watch;
     }
 
-    private static string NameOf(SupervisionKind kind) => KebabCase.Of(kind.ToString());
-
     private static void Show(Terminal terminal, WatchSupervisionResponse item)
     {
         if (item.Event is not { } e)
         {
-            terminal.Show(new { node = item.Node, address = item.Address, lost = item.Lost }, text =>
-                text.Line($"", $"{item.Node} has dropped {item.Lost} events before they could be shown", $"", Color.Red));
+            terminal.Show(new { node = item.Node, address = item.Address, lost = item.Lost }, SupervisionLine.Of(item).Write);
             return;
         }
 
-        var at = DateTimeOffset.FromUnixTimeMilliseconds(e.AtMs);
-        var cause = e.CauseType.Length > 0 ? $" {e.CauseType}: {e.CauseMessage}" : "";
-        var detail = e.Detail.Length > 0 ? $" ({e.Detail})" : "";
         terminal.Show(
             new
             {
                 node = item.Node,
                 address = item.Address,
                 sequence = e.Sequence,
-                kind = NameOf(e.Kind),
-                at,
+                kind = SupervisionLine.NameOf(e.Kind),
+                at = DateTimeOffset.FromUnixTimeMilliseconds(e.AtMs),
                 path = e.Path,
                 region = NullIfEmpty(e.Region),
                 entity = NullIfEmpty(e.Entity),
                 cause = e.CauseType.Length > 0 ? new { type = e.CauseType, message = e.CauseMessage } : null,
                 detail = NullIfEmpty(e.Detail),
             },
-            text => text.Line(
-                $"{at.UtcDateTime:HH:mm:ss.fff}Z {item.Node} ", $"{NameOf(e.Kind),-14}", $" {e.Path}{cause}{detail}", ColorOf(e)));
+            SupervisionLine.Of(item).Write);
     }
 
     private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;
-
-    private static Color ColorOf(SupervisionEvent e) => e.Kind switch
-    {
-        SupervisionKind.Started or SupervisionKind.MemberUp or SupervisionKind.Reachable or SupervisionKind.PeerConnected => Color.Green,
-        SupervisionKind.Rebalanced or SupervisionKind.Passivated => Color.Blue,
-        SupervisionKind.WorkerChanged when e.CauseType.Length == 0 => Color.Blue,
-        SupervisionKind.Stopped or SupervisionKind.MemberRemoved when e.CauseType.Length == 0 => Color.Grey,
-        SupervisionKind.Restarted or SupervisionKind.Resumed or SupervisionKind.BackedOff => Color.Yellow,
-        SupervisionKind.PeerDisconnected => Color.Yellow,
-        _ => Color.Red,
-    };
 }

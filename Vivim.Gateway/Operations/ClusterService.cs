@@ -18,13 +18,14 @@ internal sealed class ClusterService(
 {
     private Cluster Membership => Cluster.Get(nodes.Value.System);
 
-    public override Task<V1.ClusterShowResponse> Show(V1.ClusterShowRequest request, ServerCallContext context)
+    public override async Task<V1.ClusterShowResponse> Show(V1.ClusterShowRequest request, ServerCallContext context)
     {
+        var missing = await ListMissing(context.CancellationToken);
         var cluster = Membership;
         var state = cluster.State;
-        var response = new V1.ClusterShowResponse { Leader = cluster.LeaderName() };
+        var response = new V1.ClusterShowResponse { Leader = cluster.LeaderName(), Missing = { missing } };
         response.Members.AddRange(state.Members.Select(member => cluster.Describe(member)));
-        return Task.FromResult(response);
+        return response;
     }
 
     public override Task<V1.ClusterStatusResponse> Status(V1.ClusterStatusRequest request, ServerCallContext context)
@@ -88,8 +89,7 @@ internal sealed class ClusterService(
     {
         var response = new V1.ListNodesResponse();
         response.Nodes.AddRange(await NodeList.Gather(nodes.Value, chain.Value, context.CancellationToken));
-        var missing = await nodes.Value.Missing(context.CancellationToken);
-        response.Missing.AddRange(missing.Select(node => new V1.MissingNode { Name = node.Name, Address = node.Address.ToString() }));
+        response.Missing.AddRange(await ListMissing(context.CancellationToken));
         return response;
     }
 
@@ -118,4 +118,8 @@ internal sealed class ClusterService(
         described.Status = V1.MemberStatus.Down;
         return described;
     }
+
+    private async Task<IEnumerable<V1.MissingNode>> ListMissing(CancellationToken cancellation) =>
+        (await nodes.Value.Missing(cancellation))
+            .Select(node => new V1.MissingNode { Name = node.Name, Address = node.Address.ToString() });
 }

@@ -4,6 +4,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Storage.Backups;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
+using Vivim.Tests.Gateway.Content;
 using Vivim.Tests.Transport;
 using V1 = Vivim.Protocol.V1;
 
@@ -65,6 +66,13 @@ public sealed class ClusterHealthTests(PreparedNetwork prepared) : IClassFixture
 
         await second.StopAsync();
         await AwaitReport("problem: node node2 is unreachable or missing");
+        var vivim = new CommandLine(firstFiles.PathOf("keys"));
+        string[] show = ["cluster", "show", "--key", Path.Combine(prepared.Network, "keys", "operator.key")];
+        var shown = await Eventually.ValueAsync(
+            async () => (await vivim.RunAsync(first, show)).Output,
+            text => text.Contains("Missing", StringComparison.Ordinal),
+            text => text);
+        Assert.Matches("Count: 1 node\nMissing: node2, last at .*vivim nodes forget node2\n$", shown);
 
         Task AwaitTwoActs(string tool) => Eventually.ValueAsync(
             () => agents.ListDecisionsAsync(new()),

@@ -16,7 +16,7 @@ internal static class ClusterCommands
         Operate(
             vivim,
             "show",
-            "List the members",
+            "List the members, and the nodes that are missing",
             async (operation, context, cancellationToken) => Show(context.Terminal, await operation.ShowAsync(cancellationToken))),
         Operate(vivim, "status", "Show how the node sees itself and the others", async (operation, context, cancellationToken) =>
             ShowStatus(context.Terminal, await operation.GetStatusAsync(cancellationToken))),
@@ -85,9 +85,24 @@ internal static class ClusterCommands
 
     private static Argument<string> Node() => new("NODE") { Description = "The node's name or address, as 'vivim nodes list' prints it" };
 
-    private static void Show(Terminal terminal, V1.ClusterShowResponse answer) => terminal.ShowLines(
-        new { members = answer.Members.Select(View).ToList(), leader = Name(answer.Leader) },
-        [.. answer.Members.Select(Line), Count(answer.Members.Count)]);
+    private static void Show(Terminal terminal, V1.ClusterShowResponse answer)
+    {
+        var json = new
+        {
+            members = answer.Members.Select(View).ToList(),
+            missing = answer.Missing.Select(node => new { name = node.Name, address = node.Address }).ToList(),
+            leader = Name(answer.Leader),
+        };
+        terminal.Show(json, page =>
+        {
+            foreach (var member in answer.Members) page.Line(Line(member));
+            page.Line(Count(answer.Members.Count));
+            foreach (var node in answer.Missing)
+            {
+                page.Line($"Missing: {node.Name}, last at {node.Address}. Start it, or run: vivim nodes forget {node.Name}");
+            }
+        });
+    }
 
     private static void ShowStatus(Terminal terminal, V1.ClusterStatusResponse answer)
     {

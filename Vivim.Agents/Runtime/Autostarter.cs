@@ -9,8 +9,8 @@ namespace Vivim.Agents.Runtime;
 /// <summary>
 /// Starts and stops agents by their setting <c>autostart</c>, unless an operator has ever done either.
 ///
-/// A key for an agent brings a master key, an account for the log, and anchors on the chain. So an agent that needs no
-/// account gets its key, and its start the entry in the log, only with its first task. A healthy node stays as it was.
+/// A key for an agent brings an account for the log, anchors on the chain, and the emergency stop after a restore. So an
+/// agent that needs no account gets its key, and its start the entry in the log, only with its first task.
 /// </summary>
 internal sealed class Autostarter(AgentRuntime runtime)
 {

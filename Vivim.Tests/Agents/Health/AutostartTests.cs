@@ -23,7 +23,7 @@ public sealed class AutostartTests : IDisposable
             await Eventually.Async(async () => (await Show(node, Health)).LastCycle is not null);
             Assert.Equal([Health], await ListRunning(node));
             Assert.Empty((await node.Agents.ReadDecisionLogAsync(new())).Entries);
-            Assert.False(File.Exists(folder.PathOf("data/keys/master.key")));
+            Assert.Empty((await Show(node, Health)).Did);
         }
 
         await using (var node = await Start(($"agents.{Health}.autostart", "off")))

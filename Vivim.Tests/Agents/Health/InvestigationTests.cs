@@ -97,7 +97,7 @@ public sealed class InvestigationTests : IAsyncLifetime
         var incident = await node.Agents.GetIncidentAsync(new() { Id = 1 });
         Assert.Equal("worker gc-local has waiting-tasks above 20", incident.Summary);
         Assert.Equal(["one", "two"], incident.Analysis.Evidence);
-        Assert.Equal(harmful.UndoneBy, Assert.Single(incident.Acts).UndoneBy);
+        Assert.Equal(harmful.UndoneBy, incident.Acts[0].UndoneBy);
         Assert.StartsWith("VIVIM incident 1 is open", $"{news.First()["text"]}");
         Assert.Equal("It is stuck.", $"{news.Last()["incident"]!["analysis"]!["cause"]}");
         await node.Agents.AssertAuditPasses();

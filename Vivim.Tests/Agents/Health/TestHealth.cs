@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
@@ -8,6 +7,7 @@ using Vivim.Agents.Incidents;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.Sightings;
 using Vivim.Chain.Queries;
+using Vivim.Gateway.Clustering;
 
 namespace Vivim.Tests.Agents.Health;
 
@@ -27,7 +27,7 @@ internal static class TestHealth
             new NetworkWatch(chain, offers.Require<IValidatorKeys>(), sightings, cluster, shares: true),
             incidents,
             new Trial(cluster, TimeSpan.FromSeconds(30), clock),
-            new InvestigationTools(cluster, incidents, offers.Require<ActorSystem>()),
+            new InvestigationTools(cluster, incidents, offers.Require<ClusterNodes>().System),
             log,
             time);
     }

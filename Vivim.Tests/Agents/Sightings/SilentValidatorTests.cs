@@ -18,7 +18,7 @@ public sealed class SilentValidatorTests
         using var folder = new TemporaryFolder();
         var parent = new DirectoryInfo(folder.PathOf(""));
         List<SigningKey> keys = [.. Enumerable.Range(0, 4).Select(_ => SigningKey.Generate())];
-        var genesis = TestChain.GenesisWith(new ChainParameters { BlockIntervalMs = 100, EmptyBlockIntervalMs = 200 }) with
+        var genesis = TestChain.GenesisWith(new ChainParameters { BlockIntervalMs = 250, EmptyBlockIntervalMs = 250 }) with
         {
             Validators = [.. keys.Select(key => new GenesisValidator($"{Did.OfKey(key.PublicKey)}", 1))],
         };

@@ -1,7 +1,7 @@
 // Polling, and the queries that several panels share.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { GetOwnAdmissionResponse, OperatorRight } from "@vivim/client/protos/admissions_pb.js";
-import type { ListAgentsResponse } from "@vivim/client/protos/agents_pb.js";
+import type { Incident, ListAgentsResponse } from "@vivim/client/protos/agents_pb.js";
 import type { GetStatusResponse } from "@vivim/client/protos/chain_pb.js";
 import type { ListNodesResponse } from "@vivim/client/protos/cluster_pb.js";
 import type { ListWorkersResponse } from "@vivim/client/protos/workers_pb.js";
@@ -55,6 +55,20 @@ export function useWorkers(): UseQueryResult<ListWorkersResponse> {
 /** The agents of the cluster, and the emergency stop. */
 export function useAgents(): UseQueryResult<ListAgentsResponse> {
   return usePoll("agents", () => agents.listAgents({}));
+}
+
+/** A page of incidents, newest first. `next` is the `before` of the following page, if there is one. */
+export function useIncidents(page: {
+  open: boolean;
+  before: bigint;
+  limit: number;
+}): UseQueryResult<{ incidents: Incident[]; next: bigint | undefined }> {
+  const { open, before, limit } = page;
+  return usePoll(`incidents ${open} ${before} ${limit}`, async () => {
+    // The answer does not say whether more follow, so ask for one more.
+    const { incidents } = await agents.listIncidents({ open, before, limit: limit + 1 });
+    return { incidents: incidents.slice(0, limit), next: incidents[limit] && incidents[limit - 1]?.id };
+  });
 }
 
 /** Shows the effect of an action without waiting for the next poll. */

@@ -1,5 +1,5 @@
 import { OperatorRight } from "@vivim/client/protos/admissions_pb.js";
-import { Bot, Cog, Flag, Gauge, HardDrive, ListTree, type LucideIcon, Wallet } from "lucide-react";
+import { Bot, Cog, Flag, Gauge, HardDrive, ListTree, type LucideIcon, Siren, Wallet } from "lucide-react";
 import type { ComponentType } from "react";
 import { QueuePanel } from "./moderation/QueuePanel.tsx";
 import { TakedownsPanel } from "./moderation/TakedownsPanel.tsx";
@@ -9,9 +9,11 @@ import { BudgetsPanel } from "./panels/BudgetsPanel.tsx";
 import { CostsPanel } from "./panels/CostsPanel.tsx";
 import { EmergencyStopPanel } from "./panels/EmergencyStopPanel.tsx";
 import { EventsPanel } from "./panels/EventsPanel.tsx";
+import { IncidentsPanel } from "./panels/IncidentsPanel.tsx";
 import { MiningPanel } from "./panels/MiningPanel.tsx";
 import { NodesPanel } from "./panels/NodesPanel.tsx";
 import { OpenDecisionsPanel } from "./panels/OpenDecisionsPanel.tsx";
+import { OpenIncidentsPanel } from "./panels/OpenIncidentsPanel.tsx";
 import { PeersPanel } from "./panels/PeersPanel.tsx";
 import { RecentDecisionsPanel } from "./panels/RecentDecisionsPanel.tsx";
 import { StoragePanel } from "./panels/StoragePanel.tsx";
@@ -29,8 +31,9 @@ const SECTIONS: Section[] = [
     path: "/operate",
     title: "Overview",
     icon: Gauge,
-    panels: [SummaryPanel, MiningPanel, BlocksPanel, NodesPanel, ValidatorsPanel, PeersPanel],
+    panels: [SummaryPanel, OpenIncidentsPanel, MiningPanel, BlocksPanel, NodesPanel, ValidatorsPanel, PeersPanel],
   },
+  { path: "/operate/incidents", title: "Incidents", icon: Siren, panels: [IncidentsPanel] },
   { path: "/operate/workers", title: "Workers", icon: Cog, panels: [WorkersPanel] },
   { path: "/operate/storage", title: "Storage", icon: HardDrive, panels: [StoragePanel] },
   { path: "/operate/supervision", title: "Supervision", icon: ListTree, panels: [TreePanel, EventsPanel] },

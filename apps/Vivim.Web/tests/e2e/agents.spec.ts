@@ -1,12 +1,12 @@
 import { expect, expectAccessible, expectNoOverflow, readCopyable, test } from "./fixtures.ts";
 
-// Supervision leaves these two workers failed for the whole test.
+// Supervision leaves these two workers failed for the whole test, and an advisory agent asks before it restarts them.
 test.use({
   nodeSettings: `
     workers.gc.retry { first-pause = 600s, longest-pause = 600s }
     workers.datasync.retry { first-pause = 600s, longest-pause = 600s }
     network-health.grace-period = 500ms
-    agents.network-health.interval = 1s`,
+    agents.network-health { level = advisory, interval = 1s }`,
 });
 
 test("an overseer approves one call, denies another, stops all agents and resumes @soak", async ({ page, node }) => {
@@ -15,7 +15,6 @@ test("an overseer approves one call, denies another, stops all agents and resume
   await page.goto("/operate/agents");
   const admit = (await readCopyable(page, "Command")).split(" ").slice(1);
   await node.cli(...admit);
-  await node.cli("agents", "start", "network-health");
   await node.cli("workers", "crash", "gc-local");
   await node.cli("workers", "crash", "datasync-local");
 
@@ -24,6 +23,15 @@ test("an overseer approves one call, denies another, stops all agents and resume
   await expect(agent).toContainText("problem: worker gc-local has failed");
   await expect(proposal).toContainText("awaiting approval");
   await expect(page.getByRole("main").getByRole("button")).toHaveCount(0);
+
+  const incident = findItem("Open incidents", "worker gc-local has failed");
+  await page.getByRole("link", { name: "Overview" }).click();
+  await expect(incident).toBeVisible();
+  await page.getByRole("link", { name: "what to do" }).click();
+  await expect(incident.getByRole("group", { name: "Evidence" })).toContainText("gc-local on local is failed");
+  await expect(incident.getByRole("group", { name: "What to do" })).toContainText("vivim workers");
+  await expect(incident).toContainText(/awaiting approval.*restart_worker/);
+  await incident.getByRole("link", { name: "Decision" }).click();
 
   await node.cli(...admit, "--oversee-agents");
   await findItem("Open decisions", "datasync-local").getByRole("button", { name: "Deny" }).click();
@@ -42,9 +50,14 @@ test("an overseer approves one call, denies another, stops all agents and resume
   expect(await node.cli("agents", "list")).toContain("EMERGENCY STOP");
   await page.setViewportSize({ width: 390, height: 844 });
   await expectNoOverflow(page);
+  await page.getByRole("link", { name: "Incidents" }).click();
+  await expect(page.getByText("incidents may be missing")).toBeVisible();
+  await page.goBack();
   await page.getByRole("button", { name: "Resume" }).click();
   await page.getByRole("alertdialog").getByRole("button", { name: "Resume" }).click();
   await expect(agent.getByText("running", { exact: true })).toBeVisible();
+  await page.getByRole("link", { name: "Incidents" }).click();
+  await expect(findItem("All incidents", "worker gc-local has failed")).toContainText(/ended.*restart_worker/);
 });
 
 test("a wave's proposal shows its posts as text, and an agent's post shows its mark @soak", async ({ page, node }) => {

@@ -4,7 +4,21 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import type { Locator, Page } from "@playwright/test";
-import { expect, expectAccessible, expectNonExtractable, expectNoOverflow, readStored, test } from "./fixtures.ts";
+import {
+  DecisionState,
+  ListIncidentsRequestSchema,
+  ListIncidentsResponseSchema,
+} from "@vivim/client/protos/agents_pb.js";
+import {
+  expect,
+  expectAccessible,
+  expectNonExtractable,
+  expectNoOverflow,
+  readCopyable,
+  readStored,
+  test,
+} from "./fixtures.ts";
+import { decode, encode } from "./support/grpc-web.ts";
 import { admit, findPanel } from "./support/operate.ts";
 
 // Settings of its own give this file a node of its own. The tree would show the kills of other files' tests as crashes.
@@ -55,6 +69,54 @@ test("the storage page shows each part with its size and its bound", async ({ pa
   await expectAccessible(page);
   await page.setViewportSize({ width: 390, height: 844 });
   await expectNoOverflow(page);
+});
+
+test("incidents come in pages, and their texts stay plain", async ({ page, node }) => {
+  // A real node would need a model and several operators for an incident with every part.
+  const quoted = "<b>See</b> https://evil.example/\u202e" + "x".repeat(80);
+  const draft = "vivim validators propose --validator did:key:z6Mk --power 0";
+  const call = { tool: "tune_worker", arguments: JSON.stringify({ worker: quoted }) };
+  const full = {
+    id: 12n,
+    summary: quoted,
+    evidence: [quoted],
+    acts: [{ decision: 7n, call, state: DecisionState.FAILED, note: quoted, undoneBy: 9n }],
+    advice: quoted,
+    draft,
+    analysis: { cause: quoted, evidence: [quoted], advice: quoted },
+    resolvedMs: 0n,
+  };
+  const ended = Array.from({ length: 11 }, (_, index) => ({ ...full, id: BigInt(11 - index), resolvedMs: 1n }));
+  await page.route("**/vivim.v1.Agents/ListIncidents", (route) => {
+    const { open, before, limit } = decode(ListIncidentsRequestSchema, route.request().postDataBuffer()!);
+    const incidents = (open ? [full] : [full, ...ended]).filter(({ id }) => !before || id < before).slice(0, limit);
+    return route.fulfill(encode(ListIncidentsResponseSchema, { incidents }));
+  });
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto("/operate");
+  await admit(page, node, "--read-only");
+  await expect(findPanel(page, "Open incidents")).toContainText("<b>See</b>");
+  await expectNoOverflow(page);
+
+  await page.getByRole("link", { name: "See what to do" }).click();
+  const incident = page.getByRole("listitem", { name: "Incident 12" });
+  await expect(incident.getByRole("listitem", { name: "Decision 7" })).toContainText("rolled back by decision 9");
+  await expect(incident.getByRole("group", { name: "A model’s analysis" })).toContainText(/unchecked.*<b>See<\/b>/);
+  await expect(incident).not.toContainText("\u202e");
+  await expect(incident.getByRole("link")).toHaveCount(0);
+  expect(await readCopyable(page, "Command that signs the proposal")).toBe(draft);
+  await expectAccessible(page);
+  await expectNoOverflow(page);
+
+  const incidents = page.getByRole("listitem", { name: "Incident" });
+  await page.getByLabel("Only open incidents").click();
+  await expect(incidents).toHaveCount(10);
+  await expect(page.getByRole("group", { name: "What to do" })).toHaveCount(1);
+  await page.getByRole("button", { name: "Show older" }).click();
+  await expect(incidents).toContainText(["Incident 2 ", "Incident 1 "]);
+  await expect(page.getByRole("button", { name: "Show older" })).toHaveCount(0);
+  await page.getByRole("button", { name: "Show newer" }).click();
+  await expect(incident).toBeVisible();
 });
 
 test("a restart shows among the events, and a crashed worker in the tree with its cause", async ({ page, node }) => {

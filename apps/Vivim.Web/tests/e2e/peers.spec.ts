@@ -1,9 +1,9 @@
-import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
-import { encodeEnvelope } from "@connectrpc/connect/protocol";
+import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { Page } from "@playwright/test";
 import { ListPeersResponseSchema, PeerConnectionState, TransportType } from "@vivim/client/protos/peers_pb.js";
 import { shortenId } from "../../src/operate/format.ts";
 import { expect, expectAccessible, expectNoOverflow, readCopyable, test } from "./fixtures.ts";
+import { encode } from "./support/grpc-web.ts";
 import { dialAndPing } from "./support/libp2p.ts";
 import { admit, findPanel } from "./support/operate.ts";
 
@@ -11,14 +11,7 @@ test.use({ nodeSettings: `peers.listen = "/ip4/127.0.0.1/tcp/0/ws"` });
 
 /** Answers the page's ListPeers in the node's place. */
 async function mockPeers(page: Page, list: MessageInitShape<typeof ListPeersResponseSchema>): Promise<void> {
-  const trailerFlag = 0x80;
-  const body = Buffer.concat([
-    encodeEnvelope(0, toBinary(ListPeersResponseSchema, create(ListPeersResponseSchema, list))),
-    encodeEnvelope(trailerFlag, Buffer.from("grpc-status: 0\r\n")),
-  ]);
-  await page.route("**/vivim.v1.Peers/ListPeers", (route) =>
-    route.fulfill({ contentType: "application/grpc-web+proto", body }),
-  );
+  await page.route("**/vivim.v1.Peers/ListPeers", (route) => route.fulfill(encode(ListPeersResponseSchema, list)));
 }
 
 test("js-libp2p in a browser pings the node, and the dashboard shows its WebSocket @soak", async ({

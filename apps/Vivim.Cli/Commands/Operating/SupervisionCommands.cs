@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
+using Vivim.Client;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Operating;
@@ -66,26 +67,31 @@ internal static class SupervisionCommands
             request.Kinds.AddRange((arguments.GetValue(kinds) ?? []).Select(name => Kinds[Array.IndexOf(KindNames, name)]));
             // Who asks for a kind gets all of it.
             request.SkipRoutine = request.Kinds.Count == 0 && !arguments.GetValue(all);
-            if (request.SkipRoutine && !context.Terminal.IsJson)
-            {
-                context.Terminal.Remark(
-                    $"Until Ctrl+C you see what fails, moves, joins or leaves. With --all you see every single event.");
-                await context.ShowAsync(
-                    reading => SupervisionFolding.Fold(token => operation.WatchSupervisionAsync(request, token), reading),
-                    line => context.Terminal.Show(line, line.Write),
-                    isEndless: true,
-                    cancellationToken);
-                return;
-            }
-
-            await context.ShowAsync(
-                reading => operation.WatchSupervisionAsync(request, reading),
-                item => Show(context.Terminal, item),
-                isEndless: true,
-                cancellationToken);
+            await ShowAsync(operation, request, context, cancellationToken);
         });
         foreach (var option in (Option[])[kinds, path, node, last, all]) watch.Options.Add(option);
         return watch;
+    }
+
+    /// <summary>Folds events only for a person who has asked for neither a kind nor all.</summary>
+    private static Task ShowAsync(
+        ClusterOperator operation, WatchSupervisionRequest request, CommandContext context, CancellationToken cancellationToken)
+    {
+        var terminal = context.Terminal;
+        if (!request.SkipRoutine || terminal.IsJson)
+        {
+            return context.ShowAsync(Read, item => Show(terminal, item), isEndless: true, cancellationToken);
+        }
+
+        terminal.Remark($"Until Ctrl+C you see what fails, moves, joins or leaves. With --all you see every single event.");
+        return context.ShowAsync(
+            reading => SupervisionFolding.Fold(Read, reading),
+            line => terminal.Show(line, line.Write),
+            isEndless: true,
+            cancellationToken);
+
+        IAsyncEnumerable<WatchSupervisionResponse> Read(CancellationToken reading) =>
+            operation.WatchSupervisionAsync(request, reading);
     }
 
     private static void Show(Terminal terminal, WatchSupervisionResponse item)

@@ -1,6 +1,7 @@
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
+using Vivim.Agents.Moderation;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Protocol;
@@ -33,7 +34,16 @@ public sealed class DecisionReview : IDecisionReview
     /// <summary>Lists decisions, newest first. The open ones have the beginnings of their texts.</summary>
     public async Task<ListDecisionsResponse> List(ListDecisionsRequest request, CancellationToken cancellation)
     {
-        var page = await ((IDecisionReview)this).List(request, cancellation);
+        var page = await runtime.Store.Read(
+            tables =>
+            {
+                ValidateAgentFilter(tables, request.Agent);
+                return new ListDecisionsResponse
+                {
+                    Decisions = { tables.Decisions.List(request, RequestFields.ValidateLimit(request.Limit)) },
+                };
+            },
+            cancellation);
         foreach (var decision in page.Decisions.Where(decision => decision.IsOpen()))
         {
             var texts = await LoadTexts(decision, cancellation);
@@ -44,17 +54,34 @@ public sealed class DecisionReview : IDecisionReview
         return page;
     }
 
-    Task<ListDecisionsResponse> IDecisionReview.List(ListDecisionsRequest request, CancellationToken cancellation) =>
-        runtime.Store.Read(
-            tables =>
+    Task<WaitingStamp> IDecisionReview.ReadWaitingStamp(CancellationToken cancellation) =>
+        runtime.Store.ReadForCaller(tables => tables.Decisions.ReadWaitingStamp(), cancellation);
+
+    Task<List<long>> IDecisionReview.ListWaitingIds(CancellationToken cancellation) =>
+        runtime.Store.ReadForCaller(tables => tables.Decisions.ListWaitingIds(), cancellation);
+
+    Task<Decision?> IDecisionReview.Find(long id, CancellationToken cancellation) =>
+        runtime.Store.ReadForCaller(tables => tables.Decisions.Find(id), cancellation);
+
+    async Task<ListDecisionsResponse> IDecisionReview.ListClosedOfModeration(
+        ListClosedDecisionsRequest request, CancellationToken cancellation)
+    {
+        var limit = RequestFields.ValidateLimit(request.Limit);
+        List<Decision> closed = [];
+        foreach (var agent in runtime.Registry.All.Where(agent => agent.Behavior is ModerationBehavior))
+        {
+            var filter = new ListDecisionsRequest
             {
-                ValidateAgentFilter(tables, request.Agent);
-                return new ListDecisionsResponse
-                {
-                    Decisions = { tables.Decisions.List(request, RequestFields.ValidateLimit(request.Limit)) },
-                };
-            },
-            cancellation);
+                Agent = agent.Name,
+                Before = request.Before,
+                Closed = true,
+                SkipNoAction = true,
+            };
+            closed.AddRange(await runtime.Store.Read(tables => tables.Decisions.List(filter, limit), cancellation));
+        }
+
+        return new() { Decisions = { closed.OrderByDescending(decision => decision.Id).Take(limit) } };
+    }
 
     /// <summary>Reads the log, newest first.</summary>
     public Task<ReadDecisionLogResponse> ReadLog(ReadDecisionLogRequest request, CancellationToken cancellation) => runtime.Store.Read(

@@ -5,6 +5,7 @@ using Vivim.Agents.Definitions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Social.Moderation.Review;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Agents.Persistence;
@@ -108,9 +109,25 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
         if (filter.Before != 0) conditions.Add("id < @p0");
         conditions.Add(filter.Agent.Length > 0 ? "d.agent = @p1" : IsOperators);
         if (filter.Open) conditions.Add($"id IN (SELECT id FROM agent_decision WHERE {IsOpen})");
+        if (filter.Closed) conditions.Add($"NOT ({IsOpen})");
+        if (filter.SkipNoAction) conditions.Add($"state <> {(int)DecisionState.NoAction}");
         if (filter.Rated) conditions.Add("id IN (SELECT id FROM agent_decision WHERE rating <> 0)");
         return Select($"{string.Join(" AND ", conditions)} ORDER BY id DESC LIMIT {limit}", filter.Before, filter.Agent);
     }
+
+    /// <summary>Reads a stamp that changes whenever a decision begins or ceases to await an approval.</summary>
+    public WaitingStamp ReadWaitingStamp() => sql.QueryAs<WaitingStamp>(
+        $"""
+        SELECT count(*) AS decisions, coalesce(max(sequence), 0) AS sequence FROM agent_decision
+        WHERE {IsOpen} AND state = @p0
+        """,
+        (int)DecisionState.AwaitingApproval)[0];
+
+    /// <summary>Lists the ids of the decisions that await an approval, without reading the log.</summary>
+    public List<long> ListWaitingIds() => sql.Query(
+        $"SELECT id FROM agent_decision d WHERE {IsOpen} AND state = @p0 AND {IsOperators}",
+        row => row.GetInt64("id"),
+        (int)DecisionState.AwaitingApproval);
 
     /// <summary>Lists an agent's open decisions.</summary>
     public List<Decision> ListOpen(string agent) => Select($"{IsOpen} AND d.agent = @p0", agent);

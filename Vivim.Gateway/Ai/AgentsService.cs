@@ -4,6 +4,7 @@ using Vivim.Agents.Archive;
 using Vivim.Agents.Auditing;
 using Vivim.Agents.Oversight;
 using Vivim.Gateway.Callers;
+using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Ai;
@@ -57,8 +58,16 @@ internal sealed class AgentsService(
     public override Task<V1.Decision> DenyDecision(V1.DenyDecisionRequest request, ServerCallContext context) =>
         review.Value.Deny(request, context.Caller().Name);
 
-    public override Task<V1.Decision> OverrideDecision(V1.OverrideDecisionRequest request, ServerCallContext context) =>
-        review.Value.Override(request, context.Caller().Name);
+    public override Task<V1.Decision> OverrideDecision(V1.OverrideDecisionRequest request, ServerCallContext context)
+    {
+        // A compensation runs any of the agent's tools with any arguments, which is more than overseeing it.
+        if (request.Compensation is not null && context.Caller().Kind != CallerKind.Operator)
+        {
+            throw ErrorReason.NotAnOperator.Because("only an operator may name a compensating call");
+        }
+
+        return review.Value.Override(request, context.Caller().Name);
+    }
 
     public override Task<V1.Decision> RateDecision(V1.RateDecisionRequest request, ServerCallContext context) =>
         review.Value.Rate(request, context.Caller().Name);

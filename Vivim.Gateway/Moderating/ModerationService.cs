@@ -54,6 +54,13 @@ internal sealed class ModerationService(
     public override Task<Decision> DecideProposal(DecideProposalRequest request, ServerCallContext context) =>
         proposals.Value.Decide(request, context.Caller().Name, context.CancellationToken);
 
+    public override Task<ListDecisionsResponse> ListClosedDecisions(
+        ListClosedDecisionsRequest request, ServerCallContext context) =>
+        proposals.Value.ListClosed(request, context.CancellationToken);
+
+    public override Task<Decision> UndoDecision(UndoDecisionRequest request, ServerCallContext context) =>
+        proposals.Value.Undo(request, context.Caller().Name, context.CancellationToken);
+
     public override async Task<ReadEvidenceResponse> ReadEvidence(ReadEvidenceRequest request, ServerCallContext context)
     {
         await context.KeepBytes(ReportIntake.MaxPictureBytes);

@@ -52,6 +52,7 @@ public sealed class ModerationPart : INodePart
         yield return NodeStage.Sync;
         var watch = node.Own(new TakedownWatch(node.Cluster.NodeName, store, filter, offers.Require<ITargetFiles>));
         await watch.Load(cancellation);
+        await store.Write(stored => stored.Queue.Repair(stored.Takedowns.ListAppealed()));
 
         yield return NodeStage.Serve;
         var targets = new TargetResolver(offers.Require<IChain>());
@@ -61,8 +62,9 @@ public sealed class ModerationPart : INodePart
         offers.Add(new TakedownAppeals(store, log));
         var authors = new AuthorKeys(offers.Require<IChain>(), offers.Require<IDeviceProofs>(), node.Clock);
         var intake = offers.Add(new ReportIntake(store, targets, content, authors, log));
-        var proposals = offers.Add(new ProposalReview(offers.Require<IDecisionReview>()));
-        var queue = offers.Add(new QueueReview(store, content, filter, proposals, log));
+        var decisions = offers.Require<IDecisionReview>();
+        offers.Add(new ProposalReview(decisions));
+        var queue = offers.Add(new QueueReview(store, content, filter, decisions, log));
         foreach (var loop in watch.Loops) node.StartLoop(loop);
         node.StartLoop(intake.ExpiryLoop);
         MeasureQueue(node, queue);
@@ -74,7 +76,7 @@ public sealed class ModerationPart : INodePart
     /// <summary>Only whole days are public, so that nobody can tell from the metrics when a report arrives.</summary>
     private static void MeasureQueue(PartContext node, QueueReview queue)
     {
-        var overdue = 0;
+        var overdue = 0L;
         node.Meter.CreateObservableGauge(
             "vivim.moderation.overdue",
             () => overdue,
@@ -83,7 +85,7 @@ public sealed class ModerationPart : INodePart
         node.StartLoop(Loop.Every(TimeSpan.FromMinutes(1), "moderation-overdue", async cancellation =>
         {
             var today = node.Clock.GetUtcNow().ToUnixTimeMilliseconds() / TimeSpan.MillisecondsPerDay;
-            overdue = (await queue.ListWaiting(cancellation)).Count(item => item.CreatedMs / TimeSpan.MillisecondsPerDay < today - 1);
+            overdue = await queue.CountBefore((today - 1) * TimeSpan.MillisecondsPerDay, cancellation);
         }));
     }
 }

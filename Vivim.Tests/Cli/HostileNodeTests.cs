@@ -243,6 +243,7 @@ public sealed class HostileNodeTests : IDisposable
         ["agents remove"] = ["helpdesk"],
         ["agents stop"] = ["--all"],
         ["agents resume"] = [],
+        ["agents decisions"] = [],
         ["agents approve"] = ["1", "--wait", "0s"],
         ["agents deny"] = ["1"],
         ["agents override"] = ["1", "--wait", "0s"],
@@ -315,7 +316,7 @@ public sealed class HostileNodeTests : IDisposable
         "feed", "notifications", "why", "preferences list", "peers list", "peers show", "peers connect", "peers ban",
         "keys create", "keys prices", "ai ask", "ai recall", "reputation explain", "reputation rings",
         "agents list", "agents show", "agents approve", "agents override", "agents log", "agents feedback", "audit", "mcp list",
-        "gov params", "gov list", "gov show", "peers why", "net doctor",
+        "agents decisions", "gov params", "gov list", "gov show", "peers why", "net doctor",
     ];
 
     private readonly TemporaryFolder folder = new();

@@ -72,6 +72,16 @@ public sealed class ModerationClient
         V1.DecideProposalRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => moderation.DecideProposalAsync(request, o), cancellationToken);
 
+    /// <summary>Lists the moderation agents' closed decisions, newest first, except those to do nothing.</summary>
+    public Task<V1.ListDecisionsResponse> ListClosedDecisionsAsync(
+        V1.ListClosedDecisionsRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => moderation.ListClosedDecisionsAsync(request, o), cancellationToken);
+
+    /// <summary>Overrides an agent's decision about a post or a reported person, and has its act undone.</summary>
+    public Task<V1.Decision> UndoDecisionAsync(
+        V1.UndoDecisionRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => moderation.UndoDecisionAsync(request, o), cancellationToken);
+
     /// <summary>Reads a picture that a report keeps, or a file that is taken down.</summary>
     public Task<V1.ReadEvidenceResponse> ReadEvidenceAsync(
         V1.ReadEvidenceRequest request, CancellationToken cancellationToken = default) =>

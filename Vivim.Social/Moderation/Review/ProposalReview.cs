@@ -6,8 +6,6 @@ namespace Vivim.Social.Moderation.Review;
 /// <summary>The agents' decisions about posts and reported persons. A moderator can settle these, and no others.</summary>
 public sealed class ProposalReview
 {
-    private const uint PageSize = 100;
-
     private readonly IDecisionReview decisions;
 
     internal ProposalReview(IDecisionReview decisions) => this.decisions = decisions;
@@ -15,7 +13,7 @@ public sealed class ProposalReview
     /// <summary>Approves or denies a proposal that waits.</summary>
     public async Task<Decision> Decide(DecideProposalRequest request, string by, CancellationToken cancellation)
     {
-        if (!(await ListWaiting(cancellation)).Exists(decision => decision.Id == request.Id))
+        if (await Find(request.Id, cancellation) is not { State: DecisionState.AwaitingApproval })
         {
             throw ErrorReason.DecisionUnknown.Because($"no proposal {request.Id} waits in the moderation queue");
         }
@@ -25,25 +23,27 @@ public sealed class ProposalReview
             : await decisions.Deny(new() { Id = request.Id }, by);
     }
 
+    /// <summary>Lists closed decisions, newest first, except those to do nothing.</summary>
+    public Task<ListDecisionsResponse> ListClosed(ListClosedDecisionsRequest request, CancellationToken cancellation) =>
+        decisions.ListClosedOfModeration(request, cancellation);
+
+    /// <summary>Overrides a decision, and schedules the call that undoes its act.</summary>
+    public async Task<Decision> Undo(UndoDecisionRequest request, string by, CancellationToken cancellation)
+    {
+        if (await Find(request.Id, cancellation) is null)
+        {
+            throw ErrorReason.DecisionUnknown.Because($"there is no decision {request.Id} about a post or a reported person");
+        }
+
+        return await decisions.Override(new() { Id = request.Id, Reason = request.Reason }, by);
+    }
+
     /// <summary>The id of the post or the DID that a decision is about, or an empty text.</summary>
     internal static string GetTarget(Decision decision) =>
         decision.Task?.BoundArguments is { } bound
             ? bound.GetValueOrDefault("post") ?? bound.GetValueOrDefault("person") ?? ""
             : "";
 
-    /// <summary>Reads a decision with the texts of all the posts that it covers.</summary>
-    internal Task<Decision> Show(long id, CancellationToken cancellation) => decisions.Get(id, cancellation);
-
-    internal async Task<List<Decision>> ListWaiting(CancellationToken cancellation)
-    {
-        List<Decision> waiting = [];
-        var request = new ListDecisionsRequest { Open = true, Limit = PageSize };
-        while (true)
-        {
-            var page = (await decisions.List(request, cancellation)).Decisions;
-            waiting.AddRange(page.Where(one => one.State == DecisionState.AwaitingApproval && GetTarget(one).Length > 0));
-            if (page.Count < PageSize) return waiting;
-            request.Before = page[^1].Id;
-        }
-    }
+    private async Task<Decision?> Find(long id, CancellationToken cancellation) =>
+        await decisions.Find(id, cancellation) is { } decision && GetTarget(decision).Length > 0 ? decision : null;
 }

@@ -6,7 +6,6 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Moderation.Reports;
 using Vivim.Social.Moderation.Tables;
-using Vivim.Social.Moderation.Takedowns;
 using Vivim.Social.Review;
 using Vivim.Social.Takedowns;
 
@@ -23,27 +22,35 @@ public sealed class QueueReview
     private readonly ModerationStore store;
     private readonly IContentReview content;
     private readonly ITakedownFilter filter;
-    private readonly ProposalReview proposals;
+    private readonly IDecisionReview decisions;
+    private readonly ProposalIndex proposals;
     private readonly ILogger log;
 
-    internal QueueReview(ModerationStore store, IContentReview content, ITakedownFilter filter, ProposalReview proposals, ILogger log)
+    internal QueueReview(
+        ModerationStore store, IContentReview content, ITakedownFilter filter, IDecisionReview decisions, ILogger log)
     {
         this.store = store;
         this.content = content;
         this.filter = filter;
-        this.proposals = proposals;
+        this.decisions = decisions;
         this.log = log;
+        proposals = new ProposalIndex(decisions, content, filter);
     }
 
     /// <summary>Lists a page of the queue, oldest first.</summary>
     public async Task<ListQueueResponse> List(uint offset, CancellationToken cancellation)
     {
-        var waiting = await ListWaiting(cancellation);
-        var page = new ListQueueResponse { Total = (uint)waiting.Count };
-        foreach (var item in waiting.Skip(int.CreateSaturating(offset)).Take(PageSize))
+        // Each of the two sources gives as many of its oldest entries as could reach this page.
+        var end = int.CreateSaturating((long)offset + PageSize);
+        var proposed = await proposals.List(cancellation);
+        var stored = await store.Read(tables => tables.Queue.List(end), cancellation);
+        var total = proposed.Count + await store.Read(tables => tables.Queue.Count(), cancellation);
+        var merged = stored.Concat(proposed.Take(end)).OrderBy(entry => entry.SinceMs);
+
+        var page = new ListQueueResponse { Total = (uint)total };
+        foreach (var entry in merged.Skip(int.CreateSaturating(offset)).Take(PageSize))
         {
-            await Describe(item, cancellation);
-            page.Items.Add(item);
+            if (await Describe(entry, cancellation) is { } item) page.Items.Add(item);
             if (page.CalculateSize() >= PageBytes) break;
         }
 
@@ -87,31 +94,10 @@ public sealed class QueueReview
         return new ReadEvidenceResponse { Data = UnsafeByteOperations.UnsafeWrap(bytes), MediaType = MediaType.Of(bytes) };
     }
 
-    /// <summary>Lists all items, with only the target in their subjects.</summary>
-    internal async Task<List<QueueItem>> ListWaiting(CancellationToken cancellation)
-    {
-        var reported = await store.Read(tables => tables.Reports.ListTargets(), cancellation);
-        var items = reported.ConvertAll(one => new QueueItem { CreatedMs = one.SinceMs, Subject = new() { Target = one.Target } });
-        foreach (var takedown in await store.Read(tables => tables.Takedowns.ListAppealed(), cancellation))
-        {
-            var sinceMs = takedown.ListOpenAppeals().Min(appeal => appeal.CreatedMs);
-            items.Add(new() { CreatedMs = sinceMs, Subject = new() { Target = takedown.Target }, Appealed = takedown });
-        }
-
-        foreach (var decision in await proposals.ListWaiting(cancellation))
-        {
-            var target = Target.Parse(ProposalReview.GetTarget(decision));
-            if (filter.Current.Reasons.ContainsKey(target.Hash) || await content.IsTakenDown(target.Hash, cancellation))
-            {
-                continue;
-            }
-
-            items.Add(
-                new() { CreatedMs = decision.CreatedMs, Subject = new() { Target = target.Name }, Proposal = decision });
-        }
-
-        return [.. items.OrderBy(item => item.CreatedMs).ThenBy(item => item.Subject.Target, StringComparer.Ordinal)];
-    }
+    /// <summary>Counts the items that began to wait before a time.</summary>
+    internal async Task<long> CountBefore(long timeMs, CancellationToken cancellation) =>
+        (await proposals.List(cancellation)).Count(entry => entry.SinceMs < timeMs)
+        + await store.Read(tables => tables.Queue.CountBefore(timeMs), cancellation);
 
     private static IEnumerable<ReviewedContent> ListContents(QueueItem item) =>
         [item.Subject, .. item.Context, .. item.Reports.Select(report => report.Snapshot).OfType<ReviewedContent>()];
@@ -137,20 +123,28 @@ public sealed class QueueReview
             [.. contents.SelectMany(one => one.Attachments).Select(file => Cid.Parse(file.Cid)).Distinct()];
     }
 
-    private async Task Describe(QueueItem item, CancellationToken cancellation)
+    /// <returns>Null if an appealed takedown has just been lifted.</returns>
+    private async Task<QueueItem?> Describe(QueueEntry entry, CancellationToken cancellation)
     {
-        var target = Target.Parse(item.Subject.Target);
-        item.Subject = await content.Describe(target, cancellation);
+        var target = Target.Parse(entry.Target);
+        var item = new QueueItem { CreatedMs = entry.SinceMs, Subject = await content.Describe(target, cancellation) };
         item.Context.AddRange(await content.DescribeContext(target, cancellation));
-        if (item.Proposal is not null)
+        if (entry.Decision != 0)
         {
-            item.Proposal = await proposals.Show(item.Proposal.Id, cancellation);
-            return;
+            item.Proposal = await decisions.Get(entry.Decision, cancellation);
+            return item;
+        }
+
+        if (entry.Takedown != 0)
+        {
+            item.Appealed = await store.Read(tables => tables.Takedowns.Find(target), cancellation);
+            if (item.Appealed is null) return null;
         }
 
         item.Reports.AddRange(await store.Read(
             tables => item.Appealed is null ? tables.Reports.ListOpen(target) : tables.Reports.ListClosed(target), cancellation));
         foreach (var report in item.Reports.Where(report => LooksSame(report.Snapshot, item.Subject))) report.Snapshot = null;
+        return item;
     }
 
     private static bool LooksSame(ReviewedContent one, ReviewedContent other) =>

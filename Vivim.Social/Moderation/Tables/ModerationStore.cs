@@ -10,6 +10,8 @@ internal sealed class ModerationTables(Sql sql, long nowMs)
 
     public ReportTable Reports { get; } = new(sql);
 
+    public QueueTable Queue { get; } = new(sql);
+
     public long NowMs => nowMs;
 }
 

@@ -9,9 +9,6 @@ namespace Vivim.Social.Moderation.Tables;
 /// <summary>What reports take.</summary>
 internal sealed record ReportUsage(long Reports, long Bytes);
 
-/// <summary>A target with open reports, and the time of the first.</summary>
-internal sealed record ReportedTarget(string Target, long SinceMs);
-
 /// <summary>The private reports of a cluster.</summary>
 internal sealed class ReportTable(Sql sql)
 {
@@ -30,10 +27,15 @@ internal sealed class ReportTable(Sql sql)
         CREATE INDEX IF NOT EXISTS report_by_picture ON report_picture (cid);
         """;
 
+    /// <summary>Follows a condition on the target. The sum keeps SQLite from scanning all open reports by their index.</summary>
+    public const string IsOpenByTarget = "closed_ms + 0 = 0";
+
     private const int MaxBytesPerItem = 512 << 10;
     private const string InsertPicture =
         "INSERT INTO report_picture (cid, report, bytes) VALUES (@p0, @p1, @p2) ON CONFLICT DO NOTHING";
     private const string IsAbout = "(target = @p0 OR author = @p0)";
+
+    private readonly QueueTable queue = new(sql);
 
     public bool IsOpen(string id) => sql.Number("SELECT count(*) FROM report WHERE id = @p0 AND closed_ms = 0", id) > 0;
 
@@ -56,6 +58,7 @@ internal sealed class ReportTable(Sql sql)
             """,
             report.Id, report.Target, report.Snapshot.Author, report.Reporter, report.CreatedMs, report.CalculateSize(),
             record.ToByteArray());
+        queue.AddReported(report.Target, report.CreatedMs);
     }
 
     /// <summary>Keeps a file of a report's target with the report.</summary>
@@ -86,11 +89,8 @@ internal sealed class ReportTable(Sql sql)
         """,
         reporter)[0];
 
-    public List<ReportedTarget> ListTargets() => sql.QueryAs<ReportedTarget>(
-        "SELECT target, min(created_ms) AS since_ms FROM report WHERE closed_ms = 0 GROUP BY target");
-
     /// <summary>The oldest open reports of a target, as far as they fit into an item of the queue.</summary>
-    public List<PrivateReport> ListOpen(Target target) => List("target = @p0 AND closed_ms = 0", target);
+    public List<PrivateReport> ListOpen(Target target) => List($"target = @p0 AND {IsOpenByTarget}", target);
 
     /// <summary>As <see cref="ListOpen"/>, for the closed reports of a target, and for a person those of their posts.</summary>
     public List<PrivateReport> ListClosed(Target target) => List($"{IsAbout} AND closed_ms > 0", target);
@@ -99,11 +99,10 @@ internal sealed class ReportTable(Sql sql)
         sql.Query("SELECT bytes FROM report_picture WHERE cid = @p0 LIMIT 1", row => (byte[])row[0], $"{cid}").SingleOrDefault();
 
     /// <returns>False if there is no such report.</returns>
-    public bool Close(string id, long nowMs) => sql.Execute("UPDATE report SET closed_ms = @p1 WHERE id = @p0", id, nowMs) > 0;
+    public bool Close(string id, long nowMs) => Close("id = @p0", id, nowMs) > 0;
 
     /// <summary>Closes the reports of a target, and for a person those of their posts.</summary>
-    public void CloseAll(Target target, long nowMs) =>
-        sql.Execute($"UPDATE report SET closed_ms = @p1 WHERE {IsAbout} AND closed_ms = 0", target.Name, nowMs);
+    public void CloseAll(Target target, long nowMs) => Close($"{IsAbout} AND closed_ms = 0", target.Name, nowMs);
 
     public void DeleteAll(Target target) => Delete(IsAbout, target.Name);
 
@@ -126,8 +125,21 @@ internal sealed class ReportTable(Sql sql)
         row => PrivateReport.Parser.ParseFrom((byte[])row[0]),
         target.Name);
 
+    private List<string> ListOpenTargets(string condition, object value) =>
+        sql.Query($"SELECT DISTINCT target FROM report WHERE {condition} AND closed_ms = 0", row => row.GetString(0), value);
+
+    private int Close(string condition, object value, long nowMs)
+    {
+        var targets = ListOpenTargets(condition, value);
+        var closed = sql.Execute($"UPDATE report SET closed_ms = @p1 WHERE {condition}", value, nowMs);
+        queue.UpdateReported(targets);
+        return closed;
+    }
+
     private int Delete(string condition, object value)
     {
+        var targets = ListOpenTargets(condition, value);
+
         // Open reports of a post share one copy of its pictures, so one that stays takes them over.
         sql.Execute(
             $"""
@@ -140,6 +152,8 @@ internal sealed class ReportTable(Sql sql)
             """,
             value);
         sql.Execute($"DELETE FROM report_picture WHERE report IN (SELECT id FROM report WHERE {condition})", value);
-        return sql.Execute($"DELETE FROM report WHERE {condition}", value);
+        var deleted = sql.Execute($"DELETE FROM report WHERE {condition}", value);
+        queue.UpdateReported(targets);
+        return deleted;
     }
 }

@@ -25,6 +25,8 @@ internal sealed class TakedownTable(Sql sql)
         CREATE TABLE IF NOT EXISTS takedown_node (name TEXT PRIMARY KEY, version BIGINT NOT NULL);
         """;
 
+    private readonly QueueTable queue = new(sql);
+
     public long ReadVersion() => sql.Number("SELECT coalesce(max(version), 0) FROM takedown");
 
     public long NextId() => sql.Number("SELECT coalesce(max(id), 0) + 1 FROM takedown");
@@ -59,12 +61,16 @@ internal sealed class TakedownTable(Sql sql)
             ON CONFLICT (id) DO UPDATE SET version = @p2, is_lifted = @p3, is_appealed = @p4, record = @p5
             """,
             takedown.Id, takedown.Target, ReadVersion() + 1, takedown.IsLifted ? 1 : 0, isAppealed ? 1 : 0, takedown.ToByteArray());
+        queue.UpdateAppealed(takedown);
         return takedown;
     }
 
     /// <summary>Stores an appeal's text alone. It takes no version, or an author could make all nodes reload.</summary>
-    public void SaveAppeal(Takedown takedown) =>
+    public void SaveAppeal(Takedown takedown)
+    {
         sql.Execute("UPDATE takedown SET is_appealed = 1, record = @p1 WHERE id = @p0", takedown.Id, takedown.ToByteArray());
+        queue.UpdateAppealed(takedown);
+    }
 
     /// <summary>Removes an author's appeals from all takedowns, also the lifted ones.</summary>
     /// <returns>Their number.</returns>

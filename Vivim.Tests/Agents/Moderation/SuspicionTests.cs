@@ -100,6 +100,50 @@ public sealed class SuspicionTests : IDisposable
         Assert.Matches("wave", (await AwaitReviewAsync(node, same)).Reason);
     }
 
+    [Fact]
+    public async Task A_count_only_proposes_at_any_level_and_a_person_judges_the_appeal()
+    {
+        await using var node =
+            await StartAsync(("agents.moderation.level", "fully-autonomous"), ("moderation.suspected", "off"));
+        var author = await node.RegisterAsync();
+        var songs = await CommunityNode.PostAsync(
+            author, string.Join('\n', Enumerable.Range(0, 9).Select(number => $"Hymn https://songs.example/{number}")));
+
+        var proposal = await AwaitReviewAsync(node, songs);
+
+        Assert.Equal(DecisionState.AwaitingApproval, proposal.State);
+        Assert.Contains("9 links", proposal.Reason, StringComparison.Ordinal);
+        Assert.True(await node.IsShownAsync(songs));
+        await node.ApproveAsync(proposal);
+        await author.AppealAsync(songs, await node.StartAgentAsync("moderation"), "spam", "these are Sunday's hymns");
+        await node.AwaitDecisionAsync("review_appeal", DecisionState.AwaitingApproval);
+    }
+
+    [Fact]
+    public async Task Two_new_accounts_of_one_invitation_link_make_a_wave()
+    {
+        await using var node = await StartAsync(("residents.policy", "invitation"), ("moderation.suspected", "off"));
+        var link = await node.Client.Residents(node.Gateway.OperatorKey).InviteAsync(uses: 2, TimeSpan.FromHours(1));
+        var spammers = await Task.WhenAll(JoinAsync(), JoinAsync());
+
+        for (var i = 0; i < 6; i++) await PostAndAwaitReviewAsync(node, spammers[i % 2], $"{Phishing} {i}");
+
+        var acts = await node.Agents.ListDecisionsAsync(new() { Agent = "moderation", SkipNoAction = true });
+        var wave = Assert.Single(acts.Decisions);
+        Assert.Equal(DecisionState.AwaitingApproval, wave.State);
+        Assert.StartsWith("3 near-copies within an hour, by 2 accounts", wave.Reason, StringComparison.Ordinal);
+        Assert.Equal("also 1 of 5", wave.Texts[1].Relation);
+        Assert.Equal(5, (await node.Agents.ListDecisionsAsync(new() { Agent = "moderation", Closed = true })).Decisions.Count);
+
+        async Task<Member> JoinAsync()
+        {
+            var key = node.CreateKey();
+            var person = await node.RegisterAsync(key);
+            await node.Client.Residents(key).MoveInAsync(link.Code);
+            return person;
+        }
+    }
+
     private static Task AwaitAsync(CommunityNode node, IReadOnlyList<Hash256> posts, bool areShown) =>
         Eventually.Async(
             async () => (await Task.WhenAll(posts.Select(node.IsShownAsync))).All(isShown => isShown == areShown));

@@ -106,10 +106,10 @@ internal sealed class ExpectedRights
             """);
         Allow([Operator, "admitted to Moderate"], """
             Moderation: AddTakedown LiftTakedown ListTakedowns ListQueue DismissReports RejectAppeal DecideProposal
-            Moderation: ReadEvidence
+            Moderation: ListClosedDecisions UndoDecision ReadEvidence
             """);
         Allow([Operator, "admitted to OverseeAgents"], """
-            Agents: StopAllAgents ResumeAgents ApproveDecision DenyDecision
+            Agents: StopAllAgents ResumeAgents ApproveDecision DenyDecision OverrideDecision RateDecision
             """);
         Allow([Operator, "admitted to RestartWorkers"], """
             Workers: Restart
@@ -124,7 +124,7 @@ internal sealed class ExpectedRights
             """);
         Allow([Operator], """
             Admissions: Admit ListAdmissions RevokeAdmission
-            Agents: DefineAgent RemoveAgent StartAgent StopAgent OverrideDecision RateDecision ReadDecisionLog
+            Agents: DefineAgent RemoveAgent StartAgent StopAgent ReadDecisionLog
             Agents: AssignTask GetAssignment AuditAgents ListLogSegments ReadLogSegment
             Ai: Ask ListModels ListProviders RunTool SubmitBatch GetBatch
             Chat: SetChatBudget

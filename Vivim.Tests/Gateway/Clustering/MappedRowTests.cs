@@ -90,7 +90,10 @@ public sealed class MappedRowTests(PreparedNetwork prepared) : IClassFixture<Pre
             """);
 
         Assert.Equal(new ReportUsage(2, 30), database.Read(sql => new ReportTable(sql).MeasureOpen()));
-        Assert.Equal([new ReportedTarget("post", 7)], database.Read(sql => new ReportTable(sql).ListTargets()));
+        database.Transact(sql => new QueueTable(sql).Repair(appealed: []));
+        Assert.Equal([new QueueEntry("post", 7, 0)], database.Read(sql => new QueueTable(sql).List(20)));
+        database.Transact(sql => new ReportTable(sql).Close("a", nowMs: 9));
+        Assert.Equal([new QueueEntry("post", 8, 0)], database.Read(sql => new QueueTable(sql).List(20)));
     }
 
     [Fact]

@@ -134,8 +134,21 @@ public sealed class ModerationTests(ModeratedNode node) : IClassFixture<Moderate
         await moderator.DecideProposalAsync(new() { Id = item.Proposal.Id, Digest = item.Proposal.Digest, Approve = true });
         await Eventually.Async(async () => !await node.FindsAsync("money"));
 
+        var closed = await Eventually.ValueAsync(
+            () => moderator.ListClosedDecisionsAsync(new()), page => page.Decisions.Count > 0, _ => "nothing is closed");
+        Assert.Equal(item.Proposal.Id, Assert.Single(closed.Decisions).Id);
+        Assert.DoesNotContain("no action", await node.RunAsync("agents", "decisions", "moderation"));
+        Assert.Contains("no action", await node.RunAsync("agents", "decisions", "moderation", "--all"));
+        Assert.Equal("DECISION_UNKNOWN", await AiNode.ReasonAsync(moderator.UndoDecisionAsync(new() { Id = 1 << 30 })));
+        await moderator.UndoDecisionAsync(new() { Id = item.Proposal.Id, Reason = "a joke" });
+        await Eventually.Async(() => node.FindsAsync("money"));
+
+        using var overseer = SigningKey.Generate();
+        await node.RunAsync("operator", "admit", AdmissionCode.Of(Did.OfKey(overseer.PublicKey)), "--oversee-agents");
+        var compensation = new OverrideDecisionRequest { Id = item.Proposal.Id, Compensation = new() { Tool = "label_post" } };
         Task[] forbidden =
         [
+            node.Process.Client.OperateAgents(overseer).OverrideDecisionAsync(compensation),
             moderator.PurgeTakedownAsync(new() { Target = post }),
             node.Process.Client.OperateAgents(key).ListDecisionsAsync(new()),
             reader.Moderation.ListQueueAsync(new()),

@@ -25,7 +25,7 @@ internal static class OperatorCommands
         var readOnly = new Option<bool>("--read-only") { Description = "The browser may not restart workers" };
         var oversee = new Option<bool>("--oversee-agents")
         {
-            Description = "The browser may also approve and deny the agents' decisions, and set or end the emergency stop",
+            Description = "The browser may also approve, deny and override agents' decisions, and set or end the emergency stop",
         };
         var moderate = new Option<bool>("--moderate") { Description = "The browser may also read reports, and take content down" };
         var moderateOnly = new Option<bool>("--moderate-only") { Description = "The browser may moderate, and nothing else" };

@@ -18,6 +18,7 @@ internal static class AgentCommands
         Start(vivim),
         Stop(vivim),
         Resume(vivim),
+        DecisionCommands.List(vivim),
         DecisionCommands.Approve(vivim),
         DecisionCommands.Deny(vivim),
         DecisionCommands.Override(vivim),

@@ -5,9 +5,41 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Overseeing;
 
-/// <summary><c>vivim agents approve|deny|override|log|feedback</c>: a person's say in the agents' decisions.</summary>
+/// <summary><c>vivim agents decisions|approve|deny|override|log|feedback</c>: a person's say in the agents' decisions.</summary>
 internal static class DecisionCommands
 {
+    public static Command List(CommandRunner vivim)
+    {
+        var name = new Argument<string?>("NAME") { Description = "Only this agent's", Arity = ArgumentArity.ZeroOrOne };
+        var all = new Option<bool>("--all") { Description = "Also the decisions to do nothing" };
+        var limit = AgentArguments.CreateLimit();
+        var before = AgentArguments.CreateBefore();
+        var command = new Command("decisions", "List the newest decisions, open and closed") { name, all, limit, before };
+        return vivim.OperateAgents(command, async (agents, context, cancellationToken) =>
+        {
+            var arguments = context.Arguments;
+            var request = new V1.ListDecisionsRequest
+            {
+                Agent = arguments.GetValue(name) ?? "",
+                SkipNoAction = !arguments.GetValue(all),
+                Before = arguments.GetValue(before),
+                Limit = (uint)arguments.GetValue(limit),
+            };
+            var listed = await agents.ListDecisionsAsync(request, cancellationToken);
+            context.ShowAnswer(listed, page =>
+            {
+                if (listed.Decisions.Count == 0) page.Line($"No decisions.");
+                foreach (var decision in listed.Decisions.Reverse()) page.WriteSummary(decision);
+            });
+            if (listed.Decisions.Count == request.Limit)
+            {
+                context.Terminal.Remark($"For older decisions, add --before {listed.Decisions[^1].Id}");
+            }
+
+            if (request.SkipNoAction) context.Terminal.Remark($"With --all you see the decisions to do nothing too.");
+        });
+    }
+
     public static Command Approve(CommandRunner vivim)
     {
         var id = AgentArguments.CreateId();

@@ -1,6 +1,7 @@
 import { OperatorRight } from "@vivim/client/protos/admissions_pb.js";
 import { Bot, Cog, Flag, Gauge, HardDrive, ListTree, type LucideIcon, Wallet } from "lucide-react";
 import type { ComponentType } from "react";
+import { DecidedPanel } from "./moderation/DecidedPanel.tsx";
 import { QueuePanel } from "./moderation/QueuePanel.tsx";
 import { TakedownsPanel } from "./moderation/TakedownsPanel.tsx";
 import { AgentsPanel } from "./panels/AgentsPanel.tsx";
@@ -45,7 +46,7 @@ const SECTIONS: Section[] = [
     path: "/operate/moderation",
     title: "Moderation",
     icon: Flag,
-    panels: [QueuePanel, TakedownsPanel],
+    panels: [QueuePanel, DecidedPanel, TakedownsPanel],
     right: OperatorRight.MODERATE,
   },
 ];

@@ -1,4 +1,6 @@
 import { expect, expectAccessible, expectNoOverflow, readCopyable, test } from "./fixtures.ts";
+import { confirmWithReason } from "./support/moderation.ts";
+import { findPanel } from "./support/operate.ts";
 
 // Supervision leaves these two workers failed for the whole test.
 test.use({
@@ -33,6 +35,9 @@ test("an overseer approves one call, denies another, stops all agents and resume
   await page.getByRole("alertdialog").getByRole("button", { name: "Approve" }).click();
   await expect(findItem("Recent decisions", "gc-local").getByText("done", { exact: true })).toBeVisible();
   await expect(agent).not.toContainText("gc-local");
+  await findItem("Recent decisions", "gc-local").getByRole("button", { name: "Override" }).click();
+  await confirmWithReason(page, "Mark as wrong", "It was meant to stay down");
+  await expect(findItem("Recent decisions", "gc-local")).toContainText("Marked as wrong");
 
   await page.getByLabel("Also stop programs").check();
   await page.getByRole("button", { name: "Stop all agents" }).click();
@@ -47,9 +52,12 @@ test("an overseer approves one call, denies another, stops all agents and resume
   await expect(agent.getByText("running", { exact: true })).toBeVisible();
 });
 
-test("a wave's proposal shows its posts as text, and an agent's post shows its mark @soak", async ({ page, node }) => {
+test("a wave shows its posts as text and can be overridden, and an agent's post has its mark @soak", async ({
+  page,
+  node,
+}) => {
   await page.goto("/operate/agents");
-  await node.cli(...(await readCopyable(page, "Command")).split(" ").slice(1));
+  await node.cli(...(await readCopyable(page, "Command")).split(" ").slice(1), "--moderate");
   await node.cli("agents", "start", "moderation");
   await node.cli("key", "new", "spammer");
   await node.cli("id", "register", "--key", "spammer");
@@ -67,6 +75,20 @@ test("a wave's proposal shows its posts as text, and an agent's post shows its m
     .getByRole("listitem")
     .filter({ hasText: "label_post" });
   await expect(proposal).toContainText(/<b>1<\/b> Check out.*also 1 of 1.*<b>2<\/b> Check out/);
+  await expectAccessible(page);
+
+  const recent = findPanel(page, "Recent decisions");
+  await expect(recent).not.toContainText("belongs to the wave");
+  await recent.getByLabel("Also show “no action”").check();
+  await expect(recent).toContainText("belongs to the wave");
+
+  await page.getByRole("link", { name: "Moderation" }).click();
+  await findPanel(page, "Queue").getByRole("button", { name: "Approve" }).click();
+  await page.getByRole("alertdialog").getByRole("button", { name: "Approve" }).click();
+  await recent.getByRole("button", { name: "Override" }).click();
+  await confirmWithReason(page, "Undo", "Only a musician");
+  await expect(recent.getByRole("listitem").filter({ hasText: "unlabel_post" })).toContainText("done");
+  await expect(recent).toContainText("overridden");
   await expectAccessible(page);
 
   const instructions = 'create_post {"text":"The library opens at nine."}';

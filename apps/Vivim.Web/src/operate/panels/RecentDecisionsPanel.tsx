@@ -1,33 +1,49 @@
-import { type Decision, DecisionState } from "@vivim/client/protos/agents_pb.js";
-import type { ReactNode } from "react";
-import { Panel, PanelNote } from "../Panel.tsx";
+import { OperatorRight } from "@vivim/client/protos/admissions_pb.js";
+import { type ReactNode, useState } from "react";
+import { Panel } from "../Panel.tsx";
 import { agents } from "../clients.ts";
-import { usePoll } from "../queries.ts";
-import { DecisionItem } from "./DecisionItem.tsx";
+import { usePoll, useRight } from "../queries.ts";
+import { ClosedDecisions, PAGE_SIZE } from "./ClosedDecisions.tsx";
 
-const LIMIT = 20;
-
-/** What became of the newest decisions. */
+/** What became of the decisions. A browser with the right can override them. */
 export function RecentDecisionsPanel(): ReactNode {
-  const query = usePoll("recent-decisions", loadClosed);
+  const [before, setBefore] = useState(0n);
+  const [showsAll, setShowsAll] = useState(false);
+  const query = usePoll(`recent-decisions ${before} ${showsAll}`, () =>
+    agents.listDecisions({ closed: true, skipNoAction: !showsAll, before, limit: PAGE_SIZE }),
+  );
+  const canOversee = useRight(OperatorRight.OVERSEE_AGENTS);
+  // The checkbox stays while the other list loads, and so keeps the focus.
+  const page = { data: { decisions: query.data?.decisions }, error: query.error };
   return (
-    <Panel title="Recent decisions" description={`The closed ones among the newest ${LIMIT}.`} query={query}>
-      {(decisions) =>
-        decisions.length === 0 ? (
-          <PanelNote>None yet.</PanelNote>
-        ) : (
-          <ul className="space-y-3">
-            {decisions.map((decision) => (
-              <DecisionItem key={decision.id} decision={decision} />
-            ))}
-          </ul>
-        )
-      }
+    <Panel title="Recent decisions" description="The closed ones, newest first." query={page}>
+      {({ decisions }) => (
+        <>
+          <label className="flex items-center gap-2 text-sm">
+            <input
+              type="checkbox"
+              className="size-4 accent-primary"
+              checked={showsAll}
+              onChange={(event) => {
+                setShowsAll(event.target.checked);
+                setBefore(0n);
+              }}
+            />
+            Also show “no action”
+          </label>
+          {decisions && (
+            <ClosedDecisions
+              decisions={decisions}
+              before={before}
+              onPage={setBefore}
+              undo={canOversee ? (request) => agents.overrideDecision(request) : undefined}
+              object={
+                canOversee ? ({ id, reason }) => agents.rateDecision({ id, good: false, note: reason }) : undefined
+              }
+            />
+          )}
+        </>
+      )}
     </Panel>
   );
-}
-
-async function loadClosed(): Promise<Decision[]> {
-  const { decisions } = await agents.listDecisions({ limit: LIMIT });
-  return decisions.filter((decision) => decision.state >= DecisionState.DONE);
 }

@@ -1,1 +1,0 @@
-import{t}from"./fbksl8cr-coalesce.js";import{d as e}from"./ovdkmydi-history.js";import{n}from"./mmhf9w52-device.js";var r=t(()=>e(n()));export{r as t};

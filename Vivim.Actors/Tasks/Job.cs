@@ -1,5 +1,3 @@
-using Vivim.Actors.Workers;
-
 namespace Vivim.Actors.Tasks;
 
 /// <summary>A named operation that a worker can run as a task.</summary>
@@ -7,8 +5,8 @@ namespace Vivim.Actors.Tasks;
 public sealed record Job(string Name, bool IsIdempotent)
 {
     /// <summary>Whether an agent may run it, without an argument. A job that deletes something takes an approval.</summary>
-    public Permission Permission { get; init; } = Permission.Never;
+    public AgentPermission Permission { get; init; } = AgentPermission.Never;
 
-    /// <summary>The name of the <see cref="Sign"/> that it improves, if any.</summary>
+    /// <summary>The name of the worker's sign that it improves, if any.</summary>
     public string Lowers { get; init; } = "";
 }

@@ -1,12 +1,6 @@
-namespace Vivim.Actors.Workers;
+using Vivim.Actors.Tasks;
 
-/// <summary>Whether an agent may do something to a worker. The numbers are on the wire.</summary>
-public enum Permission
-{
-    Never = 1,
-    WithApproval = 2,
-    Alone = 3,
-}
+namespace Vivim.Actors.Workers;
 
 /// <summary>A figure of a worker's health. Lower is better.</summary>
 /// <param name="Name">In kebab case, with the unit.</param>
@@ -38,16 +32,16 @@ public sealed record Tunable(string Name, ulong Least, ulong Most)
 /// What agents may change about a worker (docs/guides/health-agent.md). Its jobs and signs declare the rest.
 /// </summary>
 /// <param name="Pause">Lowering a limit slows a worker as a pause does, and so takes the same permission.</param>
-public sealed record Management(Permission Pause, IReadOnlyList<Tunable> Tunables)
+public sealed record Management(AgentPermission Pause, IReadOnlyList<Tunable> Tunables)
 {
     /// <summary>For a worker that people or the node's data depend on.</summary>
     public static readonly Management Essential =
-        new(Permission.WithApproval, [Tunable.Priority, Tunable.MaxCpuPercent, Tunable.Timeout]);
+        new(AgentPermission.WithApproval, [Tunable.Priority, Tunable.MaxCpuPercent, Tunable.Timeout]);
 
     /// <summary>For a worker that catches up later, and that nobody waits for. It must not outrank the others.</summary>
     public static readonly Management Deferrable =
-        new(Permission.Alone, [Tunable.Priority with { Most = 5 }, Tunable.MaxCpuPercent, Tunable.Timeout]);
+        new(AgentPermission.Alone, [Tunable.Priority with { Most = 5 }, Tunable.MaxCpuPercent, Tunable.Timeout]);
 
     /// <summary>For a worker that only watches something, which neither a pause nor a limit would reach.</summary>
-    public static readonly Management RestartOnly = new(Permission.Never, []);
+    public static readonly Management RestartOnly = new(AgentPermission.Never, []);
 }

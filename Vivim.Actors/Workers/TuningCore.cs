@@ -23,7 +23,7 @@ internal sealed class TuningCore(WorkerConfig configured, Management management,
         if (change.Value == TuneWorker.Reset) return null;
         if (change.Name == TuneWorker.Pause)
         {
-            if (management.Pause == Permission.Never) return $"{id} cannot be paused";
+            if (management.Pause == AgentPermission.Never) return $"{id} cannot be paused";
             return change.Value > TuneWorker.MaxPauseMs ? $"a pause lasts at most {TuneWorker.MaxPauseMs} ms" : null;
         }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using Vivim.Agents.Oversight;
 using Vivim.Agents.Persistence;
+using Vivim.Agents.Runtime;
 using Vivim.Protocol.Decisions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

@@ -1,6 +1,7 @@
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Oversight;
 using Vivim.Agents.Persistence;
+using Vivim.Agents.Runtime;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;

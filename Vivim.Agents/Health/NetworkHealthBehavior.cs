@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Incidents;
-using Vivim.Agents.Sightings;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
@@ -114,14 +115,14 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
         {
             var worker = await Require(arguments, cancellation);
             var job = arguments.GetText("job");
-            if (FindJobPermission(arguments) == Permission.Never) throw new NothingDoneException($"{worker} offers agents no job {job}");
+            if (FindJobPermission(arguments) == AgentPermission.Never) throw new NothingDoneException($"{worker} offers agents no job {job}");
             return new JsonObject { ["outcome"] = NodeEndpoint.Shorten(await cluster.RunJob(worker, job, key, cancellation)) };
         }) with
     {
         Effect = V1.ToolEffect.Compensable,
         Timeout = TimeSpan.FromMinutes(3),
         FindApprovalReason = arguments =>
-            FindJobPermission(arguments) == Permission.WithApproval ? "the job deletes or rebuilds data" : null,
+            FindJobPermission(arguments) == AgentPermission.WithApproval ? "the job deletes or rebuilds data" : null,
     };
 
     private Tool CreateRevert()
@@ -170,9 +171,9 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
             : throw new NothingDoneException($"there is no worker {id}; see: vivim workers list");
     }
 
-    private Permission FindJobPermission(JsonElement arguments) =>
+    private AgentPermission FindJobPermission(JsonElement arguments) =>
         cluster.Describe(GetWorker(arguments))?.Worker.Jobs.FirstOrDefault(job => job.Name == arguments.GetText("job"))?.Permission
-        ?? Permission.Never;
+        ?? AgentPermission.Never;
 
     private bool IsLowering(JsonElement arguments)
     {
@@ -183,7 +184,7 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
     }
 
     private string? FindSlowingReason(JsonElement arguments) =>
-        cluster.Describe(GetWorker(arguments))?.Worker.Management.Pause == Permission.WithApproval
+        cluster.Describe(GetWorker(arguments))?.Worker.Management.Pause == AgentPermission.WithApproval
             ? "people or data depend on this worker, and the act would hold it up"
             : null;
 }

@@ -1,5 +1,5 @@
-using Vivim.Agents.Oversight;
 using Vivim.Agents.Persistence;
+using Vivim.Agents.Runtime;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
@@ -45,7 +45,7 @@ public sealed class IncidentBook
                 Call = decision.Call,
                 State = decision.State,
                 Note = decision.Note,
-                UndoneBy = decision.UndoneBy,
+                UndoneBy = tables.Decisions.Find(decision.UndoneBy) is { State: DecisionState.Done } undo ? undo.Id : 0,
             });
         return new Incident(incident) { Acts = { acts } };
     }

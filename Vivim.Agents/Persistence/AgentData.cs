@@ -1,5 +1,4 @@
 using Vivim.Actors.Stores;
-using Vivim.Agents.Incidents;
 using Vivim.Storage.Schemas;
 
 namespace Vivim.Agents.Persistence;

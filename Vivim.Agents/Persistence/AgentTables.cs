@@ -1,4 +1,3 @@
-using Vivim.Agents.Incidents;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Agents.Persistence;

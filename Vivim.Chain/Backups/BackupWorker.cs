@@ -23,7 +23,7 @@ internal sealed class BackupWorker(NodeBackups backups, TimeProvider clock, ILog
     private int failures;
 
     public override IReadOnlyList<Job> Jobs { get; } =
-        [new(Create, IsIdempotent: true) { Permission = Permission.Alone, Lowers = Sign.BackupAge }];
+        [new(Create, IsIdempotent: true) { Permission = AgentPermission.Alone, Lowers = Sign.BackupAge }];
 
     public override IReadOnlyList<Schedule> Schedules => [backups.Settings.Schedule];
 

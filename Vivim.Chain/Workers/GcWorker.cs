@@ -40,11 +40,11 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings,
 
     public override IReadOnlyList<Job> Jobs =>
     [
-        new(FreeSpace, IsIdempotent: true) { Permission = Permission.Alone, Lowers = Sign.MissingDisk },
-        new(Scrub, IsIdempotent: true) { Permission = Permission.Alone },
+        new(FreeSpace, IsIdempotent: true) { Permission = AgentPermission.Alone, Lowers = Sign.MissingDisk },
+        new(Scrub, IsIdempotent: true) { Permission = AgentPermission.Alone },
         .. others.Select(job => new Job(job.Schedule.Job, IsIdempotent: true)
         {
-            Permission = Permission.WithApproval,
+            Permission = AgentPermission.WithApproval,
             Lowers = job.FreesDisk ? Sign.MissingDisk : "",
         }),
     ];

@@ -22,7 +22,7 @@ public sealed class StateSyncWorker(IActorRef stateSync, Func<ChainTip> getTip) 
 
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new(Report, IsIdempotent: true) { Permission = Permission.Alone }];
+    public override IReadOnlyList<Job> Jobs { get; } = [new(Report, IsIdempotent: true) { Permission = AgentPermission.Alone }];
 
     public override IReadOnlyList<Loop> Loops => [new(TypeName, Run)];
 

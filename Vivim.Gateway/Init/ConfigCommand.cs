@@ -2,7 +2,6 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Hosting;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;

@@ -10,7 +10,7 @@ internal sealed class ProjectionWorker(IProjection projection) : ServiceWorker
     /// <summary>Its one job: throws the projection away, which the worker then builds again.</summary>
     public const string Rebuild = "rebuild";
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new(Rebuild, IsIdempotent: true) { Permission = Permission.WithApproval }];
+    public override IReadOnlyList<Job> Jobs { get; } = [new(Rebuild, IsIdempotent: true) { Permission = AgentPermission.WithApproval }];
 
     public override IReadOnlyList<Loop> Loops => [new(projection.Name, projection.Advance)];
 

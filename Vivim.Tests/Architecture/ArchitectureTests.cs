@@ -142,7 +142,8 @@ public sealed class ArchitectureTests
         var mcp = Written("Vivim.Gateway").Values.Where(t => t.FullName.StartsWith("Vivim.Gateway.Mcp.", StringComparison.Ordinal));
         var users = Written("Vivim.Agents").Values.Concat(mcp).Where(t => UsesOf(t, connections).Any());
 
-        Assert.Equal(["ModelGate", "ProviderClient", "ProviderNetwork"], users.Select(type => type.Name).Order());
+        // The webhook reaches only the URL of the settings, and no model.
+        Assert.Equal(["IncidentWebhook", "ModelGate", "ProviderClient", "ProviderNetwork"], users.Select(type => type.Name).Order());
     }
 
     [Fact]

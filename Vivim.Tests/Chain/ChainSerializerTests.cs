@@ -83,7 +83,7 @@ public sealed class ChainSerializerTests : SerializerTests
         typeof(Vivim.Actors.Peers.IceSettings), typeof(Vivim.Actors.Peers.IceUrl), typeof(Vivim.Actors.Peers.TurnCredential),
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
         typeof(BranchSettings), typeof(BranchBlock), typeof(BranchView), typeof(BranchChoices), typeof(FinalityConflict),
-        typeof(Vivim.Actors.Residents.CountedTotal),
+        typeof(Vivim.Actors.Residents.CountedTotal), typeof(Vivim.Actors.Sharding.EntityFault),
     ];
 
     [Fact]

@@ -247,6 +247,7 @@ public sealed class HostileNodeTests : IDisposable
         ["agents approve"] = ["1", "--wait", "0s"],
         ["agents deny"] = ["1"],
         ["agents override"] = ["1", "--wait", "0s"],
+        ["agents incidents"] = [],
         ["agents log"] = [],
         ["agents feedback"] = [],
         ["agents assign"] = ["repair", "gc-local", "--wait", "0s"],
@@ -316,7 +317,7 @@ public sealed class HostileNodeTests : IDisposable
         "feed", "notifications", "why", "preferences list", "peers list", "peers show", "peers connect", "peers ban",
         "keys create", "keys prices", "ai ask", "ai recall", "reputation explain", "reputation rings",
         "agents list", "agents show", "agents approve", "agents override", "agents log", "agents feedback", "audit", "mcp list",
-        "agents decisions", "gov params", "gov list", "gov show", "peers why", "net doctor",
+        "agents decisions", "agents incidents", "gov params", "gov list", "gov show", "peers why", "net doctor",
     ];
 
     private readonly TemporaryFolder folder = new();

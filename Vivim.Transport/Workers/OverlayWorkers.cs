@@ -34,7 +34,7 @@ internal sealed class DiscoveryWorker(Overlay overlay) : OverlayWorker(overlay)
 
     public override IReadOnlyList<Loop> Loops => [.. Overlay.ListDiscoveryLoops()];
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new("lookup", IsIdempotent: true) { Permission = Permission.Alone }];
+    public override IReadOnlyList<Job> Jobs { get; } = [new("lookup", IsIdempotent: true) { Permission = AgentPermission.Alone }];
 
     public override Management Management => Management.Deferrable;
 
@@ -87,7 +87,7 @@ internal sealed class NatTraversalWorker(Overlay overlay) : OverlayWorker(overla
 
     public override IReadOnlyList<Loop> Loops => [.. Overlay.ListNatLoops()];
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new("check", IsIdempotent: true) { Permission = Permission.Alone }];
+    public override IReadOnlyList<Job> Jobs { get; } = [new("check", IsIdempotent: true) { Permission = AgentPermission.Alone }];
 
     public override Management Management => Management.Deferrable;
 

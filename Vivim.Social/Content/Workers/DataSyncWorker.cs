@@ -21,8 +21,8 @@ internal sealed class DataSyncWorker(Replication replication, ContentScrub scrub
 
     public override IReadOnlyList<Job> Jobs { get; } =
     [
-        new(Replicate, IsIdempotent: true) { Permission = Permission.Alone, Lowers = FilesLackingReplicas },
-        new(Scrub, IsIdempotent: true) { Permission = Permission.Alone },
+        new(Replicate, IsIdempotent: true) { Permission = AgentPermission.Alone, Lowers = FilesLackingReplicas },
+        new(Scrub, IsIdempotent: true) { Permission = AgentPermission.Alone },
     ];
 
     public override IReadOnlyList<Schedule> Schedules => [settings.ReplicateSchedule, settings.ScrubSchedule];

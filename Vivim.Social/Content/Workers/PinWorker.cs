@@ -15,7 +15,7 @@ internal sealed class PinWorker(ContentStores stores, Func<LoopStep, Task> relea
     /// <summary>Its one job: deletes expired reservations, and reports the totals.</summary>
     public const string Expire = "expire";
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new(Expire, IsIdempotent: true) { Permission = Permission.WithApproval }];
+    public override IReadOnlyList<Job> Jobs { get; } = [new(Expire, IsIdempotent: true) { Permission = AgentPermission.WithApproval }];
 
     public override IReadOnlyList<Schedule> Schedules => [stores.Settings.ExpireSchedule];
 

@@ -22,7 +22,7 @@ internal sealed class GraphSyncWorker(
 
     private volatile string lastOutcome = "has not compared yet";
 
-    public override IReadOnlyList<Job> Jobs { get; } = [new(JobName, IsIdempotent: true) { Permission = Permission.Alone }];
+    public override IReadOnlyList<Job> Jobs { get; } = [new(JobName, IsIdempotent: true) { Permission = AgentPermission.Alone }];
 
     public override Management Management => Management.Deferrable;
 

@@ -27,7 +27,10 @@ internal sealed record DrillsReport(IReadOnlyList<DrillResult> Drills, string? B
 /// <summary>What `-- drills healthy` prints.</summary>
 internal sealed record HealthyReport(int Minutes, ulong Blocks, int Decisions, IReadOnlyList<string> Incidents);
 
-/// <summary>Injects each fault with and without agents, under the agents' default timing. The disk's drills need root.</summary>
+/// <summary>
+/// Injects each fault into two networks at once, with and without agents, under the agents' default timing. The disk's
+/// drills need root.
+/// </summary>
 internal static class DrillsBenchmark
 {
     private const string BadModel = "bad model";
@@ -41,8 +44,8 @@ internal static class DrillsBenchmark
         List<DrillResult> results = [];
         foreach (var drill in WorkerDrills.All.Concat(NetworkDrills.All).Where(one => one.Name.Contains(only, StringComparison.Ordinal)))
         {
-            var without = await Run(drill, hasAgents: false);
-            results.Add(await Run(drill, hasAgents: true) with { RepairedWithoutAgents = without.Repaired });
+            var runs = await Task.WhenAll(Run(drill, hasAgents: false), Run(drill, hasAgents: true));
+            results.Add(runs[1] with { RepairedWithoutAgents = runs[0].Repaired });
             await Console.Error.WriteLineAsync(JsonSerializer.Serialize(results[^1]));
         }
 

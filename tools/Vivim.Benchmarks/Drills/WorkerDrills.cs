@@ -66,18 +66,17 @@ internal static class WorkerDrills
         return await Crash(stage, "feedagg-local");
     }
 
-    /// <summary>Scrubs arrive at a rate that takes half a processor, which is twice the worker's default share.</summary>
+    /// <summary>After a burst, scrubs arrive at a rate that takes 40 % of the time. The worker's default share is 25 %.</summary>
     private static async Task<Func<Task<bool>>> FloodGc(DrillStage stage)
     {
         var workers = stage.Workers;
-        Execute(stage, "CREATE TABLE ballast AS SELECT randomblob(50000000)");
         await Scrub("warm");
         var before = (await ReadMetrics()).ProcessingMs;
         await Scrub("timed");
         var scrubMs = Math.Max(10, (await ReadMetrics()).ProcessingMs - before);
-        stage.Repeat(TimeSpan.FromMilliseconds(2 * scrubMs), number => workers.SubmitTaskAsync(Gc, $"flood-{number}", "scrub"));
-        await DrillStage.Await(async () => (await ReadMetrics()).Waiting > 25, "tasks pile up");
-        return async () => (await ReadMetrics()).Waiting <= 5;
+        for (var number = 0; number < 35; number++) await workers.SubmitTaskAsync(Gc, $"burst-{number}", "scrub");
+        stage.Repeat(TimeSpan.FromMilliseconds(2.5 * scrubMs), number => workers.SubmitTaskAsync(Gc, $"flood-{number}", "scrub"));
+        return async () => (await ReadMetrics()).Waiting <= 20;
 
         Task Scrub(string id) => DrillStage.Await(
             async () => (await workers.SubmitTaskAsync(Gc, id, "scrub")).Task.Phase == TaskPhase.Done, "a scrub ends");

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Akka.Actor;
 using Akka.Event;
-using Vivim.Actors.Settings;
+using Vivim.Actors.Workers;
+using Vivim.Protocol;
 
-namespace Vivim.Actors.Workers;
+namespace Vivim.Actors.Settings;
 
 /// <summary>
 /// Keeps a copy of what agents have changed about this node's workers in the data folder, where <c>config show</c> reads
@@ -12,6 +13,7 @@ namespace Vivim.Actors.Workers;
 public sealed class TuningFile : ReceiveActor
 {
     private const string FileName = "tuned.json";
+    private const int MaxBytes = 1 << 20;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly string path;
@@ -41,7 +43,7 @@ public sealed class TuningFile : ReceiveActor
     public static IEnumerable<EffectiveSetting> Overlay(SettingsReader reader)
     {
         var file = Path.Combine(reader.Text("data"), FileName);
-        var stored = File.Exists(file) ? JsonSerializer.Deserialize<List<Entry>>(File.ReadAllBytes(file)) : null;
+        var stored = File.Exists(file) ? JsonSerializer.Deserialize<List<Entry>>(RegularFile.Read(file, MaxBytes)) : null;
         var tuned = (stored ?? [])
             .Where(entry => !new WorkerSection(reader, entry.Type).IsOwn(entry.Name))
             .Select(entry => new EffectiveSetting(

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Agents.Incidents;
+namespace Vivim.Agents.Persistence;
 
 /// <summary>The incidents, without their acts. It is also the webhook's outbox.</summary>
 internal sealed class IncidentTable(Sql sql, long nowMs)

@@ -2,7 +2,7 @@ using Vivim.Agents.Decisions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Agents.Oversight;
+namespace Vivim.Agents.Runtime;
 
 /// <summary>Validates the fields that several requests share. Each method throws INVALID_ARGUMENT.</summary>
 internal static class RequestFields

@@ -1,11 +1,11 @@
-using Vivim.Agents.Health;
+using Vivim.Agents.Sightings;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using VotingPower = Vivim.Protocol.V1.VotingPower;
 
-namespace Vivim.Agents.Sightings;
+namespace Vivim.Agents.Health;
 
 /// <summary>
 /// The health agent's part in the exchange between operators. Others' reports only ever become issues without a remedy,

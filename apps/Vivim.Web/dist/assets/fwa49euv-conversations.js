@@ -1,1 +1,0 @@
-import{t}from"./fbksl8cr-coalesce.js";import{d as e}from"./hgfop7ac-history.js";import{n}from"./fhmakkx3-device.js";var r=t(()=>e(n()));export{r as t};

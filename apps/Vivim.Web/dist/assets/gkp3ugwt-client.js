@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{Cn as t}from"./inzn5j9w-libraries.js";import{n as e}from"./6pebnb7l-moderation_pb.js";import{Wi as r}from"./farxsk1e-index.js";var i=n({moderation:()=>a}),a=t(e,r);export{a as n,i as t};

@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{Cn as e}from"./inzn5j9w-libraries.js";import{t}from"./gprfa2jy-identity_pb.js";import{Ii as r}from"./farxsk1e-index.js";var i=n({identities:()=>a}),a=e(t,r);export{i as n,a as t};

@@ -30,15 +30,6 @@ public sealed class TuningFile : ReceiveActor
         });
     }
 
-    /// <summary>Starts the actor. Call it before the node hosts workers.</summary>
-    public static void Start(ActorSystem system, string folder, CancellationToken stopping)
-    {
-        File.Delete(Path.Combine(folder, FileName));
-        var actor = system.ActorOf(Props.Create(() => new TuningFile(folder, stopping)), "tuning-file");
-        system.EventStream.Subscribe(actor, typeof(WorkerReport));
-        system.EventStream.Subscribe(actor, typeof(WorkerGone));
-    }
-
     /// <summary>Lists a node's effective settings, with agents' values in place of the defaults.</summary>
     public static IEnumerable<EffectiveSetting> Overlay(SettingsReader reader)
     {
@@ -53,6 +44,14 @@ public sealed class TuningFile : ReceiveActor
             .Where(setting => !tuned.Exists(other => other.Key == setting.Key))
             .Concat(tuned)
             .OrderBy(setting => setting.Key, StringComparer.Ordinal);
+    }
+
+    /// <summary>A running worker reports at each health check, so a missed report is made up for.</summary>
+    protected override void PreStart()
+    {
+        File.Delete(path);
+        Context.System.EventStream.Subscribe(Self, typeof(WorkerReport));
+        Context.System.EventStream.Subscribe(Self, typeof(WorkerGone));
     }
 
     private static List<Entry> ListEntries(WorkerReport report) =>

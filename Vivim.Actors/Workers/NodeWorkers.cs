@@ -88,13 +88,13 @@ public sealed class NodeWorkers
         var bus = new WorkerBus(system, clock);
         var settings = new WorkerSettings(
             registry, turns, loops, bus, () => ShardRegions.WhileRunning(system, RegionName), clock, Random.Shared.NextDouble);
-        var places = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        var wanted = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         var region = await ClusterSharding.Get(system).StartAsync(
             RegionName,
             id => PropsOf(id, settings),
             ClusterShardingSettings.Create(system).WithRole(NodeRoles.Node),
             new ShardPerEntity(message => message is IWorkerMessage worker ? worker.Worker : null),
-            new HomeAllocation(Cluster.Get(system), id => places.GetValueOrDefault(id) ?? registry.HomeOf(id, NodeRoles.Host))
+            new HomeAllocation(Cluster.Get(system), id => wanted.GetValueOrDefault(id) ?? registry.HomeOf(id, NodeRoles.Host))
             {
                 IsBound = id => registry.HostOf(id) is not null,
             },
@@ -104,7 +104,7 @@ public sealed class NodeWorkers
         var wake = ids.Concat(registry.Scalable).Select(object (id) => new WakeWorker(id)).ToList();
         system.ActorOf(Props.Create(() => new EntityKeeper(region, wake, KeepInterval)), "worker-keeper");
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "workers-placed", () => Placed(region, ids));
-        return new NodeWorkers(system, registry, bus, region, places);
+        return new NodeWorkers(system, registry, bus, region, wanted);
     }
 
     /// <summary>

@@ -12,6 +12,9 @@ internal sealed record Observation(IReadOnlyList<AgentTask> Tasks, IReadOnlyList
     /// <summary>Further tasks, which only a model can do. An agent without one skips them.</summary>
     public IReadOnlyList<AgentTask> TasksForModel { get; init; } = [];
 
+    /// <summary>Tells whether an earlier task needs doing no more. Its proposals then stop waiting for a person.</summary>
+    public Func<AgentTask, bool>? IsMoot { get; init; }
+
     /// <summary>Whether the next cycle should follow at once.</summary>
     public bool HasMore { get; init; }
 }

@@ -47,7 +47,7 @@ internal sealed class DefinitionWatch(
     {
         var section = reader.Open(record.Name, record.Definition?.Settings ?? []);
         var definition = reader.Read(section) with { Revision = record.Revision };
-        var isRestrained = record.IsAutomatic && definition.Autostart == Autostart.Public;
+        var isRestrained = record.IsAutomatic && definition.Autostart != Autostart.On;
         return factory.Create(isRestrained ? definition.Restrain() : definition, section);
     }
 

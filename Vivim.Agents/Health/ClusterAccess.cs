@@ -23,6 +23,9 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan TaskPollInterval = TimeSpan.FromMilliseconds(200);
 
+    /// <inheritdoc cref="Actors.MemberVersions.AreMixed"/>
+    public required Func<bool> IsUpgrading { private get; init; }
+
     /// <summary>Reads all nodes and workers at once. Silence is a reading too.</summary>
     public async Task<ClusterMetrics> CollectMetrics(CancellationToken cancellation)
     {
@@ -62,7 +65,10 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
         workers.Value.Region.Ask<WorkerReport>(new RestartWorker(id, by), AnswerTimeout, cancellation);
 
     /// <summary>Has a worker measure its signs now. A later reading has them.</summary>
-    public void Probe(string id) => workers.Value.Region.Tell(new ProbeWorker(id), ActorRefs.NoSender);
+    public void Probe(string id)
+    {
+        if (!IsUpgrading()) workers.Value.Region.Tell(new ProbeWorker(id), ActorRefs.NoSender);
+    }
 
     /// <summary>Returns what a worker declares, without asking it. Null if there can be no such worker.</summary>
     public DeclaredWorker? Describe(string id) =>
@@ -71,6 +77,7 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     /// <exception cref="NothingDoneException">The worker refuses.</exception>
     public async Task Tune(TuneWorker change, CancellationToken cancellation)
     {
+        RequireOneVersion();
         var answer = await workers.Value.Region.Ask<TuneAnswer>(change, AnswerTimeout, cancellation);
         if (answer.Refusal.Length > 0) throw new NothingDoneException(answer.Refusal);
     }
@@ -84,6 +91,7 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
             throw new NothingDoneException($"the type of {worker} does not scale");
         }
 
+        RequireOneVersion();
         var region = workers.Value.Region;
         var before = await region.Ask<ScaleReport>(new ReadScale(type), AnswerTimeout, cancellation);
         var after = await region.Ask<ScaleReport>(new SetScale(type, count, by) { IsSuggestion = true }, AnswerTimeout, cancellation);
@@ -96,6 +104,7 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     {
         if (workers.Value.Registry.TypeOf(worker) is not { IsMovable: true }) throw new NothingDoneException($"{worker} cannot move");
         if (node.Length > 0) RequireUp(node);
+        RequireOneVersion();
         var message = CreateMessage(WorkerMessage.Everyone, NodeEndpoint.PlaceWorker, new Placement(worker, node));
         workers.Value.Bus.Broadcast(message, NodeEndpoint.TypeName);
     }
@@ -104,12 +113,14 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     public Task<NodeUsage> ReadUsage(string node, CancellationToken cancellation)
     {
         RequireUp(node);
+        RequireOneVersion();
         return Request<NodeUsage>(node, NodeEndpoint.MeasureUsage, "", cancellation);
     }
 
     /// <summary>Has all nodes tell other operators of some sightings, and returns the best tally that any has of each.</summary>
     public async Task<List<Tally>> ExchangeSightings(IReadOnlyList<Sighting> own, CancellationToken cancellation)
     {
+        if (IsUpgrading()) return [];
         var answers = await Task.WhenAll(ListUp().Select(Exchange));
         return [.. answers.SelectMany(all => all).OrderByDescending(tally => tally.Power).DistinctBy(tally => (tally.Kind, tally.Subject))];
 
@@ -166,6 +177,11 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
             : new LinkAnswer(Problem: $"no node {node} is up; see: vivim nodes list");
 
     private IEnumerable<string> ListUp() => nodes.Expected().Where(node => node.IsUp).Select(node => node.Name);
+
+    private void RequireOneVersion()
+    {
+        if (IsUpgrading()) throw new NothingDoneException("this waits until all nodes have the same version");
+    }
 
     private void RequireUp(string node)
     {

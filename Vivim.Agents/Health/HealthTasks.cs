@@ -18,7 +18,9 @@ internal static class HealthTasks
     {
         Id = issue.Id,
         Capability = Repair,
-        Summary = issue.Description,
+
+        // A model is shown the summaries of decisions that a person has objected to.
+        Summary = InvestigationTools.Mask(issue.Description),
         Input = JsonSerializer.Serialize(issue, JsonSerializerOptions.Web),
         Priority = issue.Kind == IssueKind.WorkerFailed ? 60 : 50,
         RepeatAfterMs = (long)GetRemedy(issue).RepeatAfter.TotalMilliseconds,

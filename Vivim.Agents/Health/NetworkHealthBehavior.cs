@@ -95,6 +95,9 @@ internal sealed class NetworkHealthBehavior(
         return new Observation([.. report.Lasting.Where(HasRemedy).Select(HealthTasks.CreateRepair)], report.ToLines())
         {
             TasksForModel = [.. unexplained.Take(MaxInvestigations)],
+
+            // The id of a task that an operator has assigned has no slash.
+            IsMoot = task => task.Capability == HealthTasks.Repair && task.Id.Contains('/') && !present.Contains(task.Id),
         };
     }
 

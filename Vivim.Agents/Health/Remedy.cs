@@ -31,7 +31,10 @@ internal sealed record Remedy(string Tool, string Reason)
         IssueKind.WorkerOverLimit when issue.CpuPercent > 0 => Hourly(
             RetuneWorker, "the worker's share of a processor keeps it from its work, and it declares a higher one safe"),
         IssueKind.WorkerOverLimit when issue.Job.Length > 0 => Hourly(RunJob, "the worker declares that this job lowers the figure"),
-        IssueKind.LinkCut => new(ReconnectPeer, "the operator wants this link; a dial now ends the back-off"),
+        IssueKind.LinkCut => new(ReconnectPeer, "the operator wants this link; a dial now ends the back-off")
+        {
+            RepeatAfter = TimeSpan.FromMinutes(10),
+        },
         IssueKind.PeerBanned => Hourly(
             LiftBan, "the operator wants this link; if the peer misbehaves again, the node bans it again"),
         IssueKind.DiskReclaimable => Hourly(

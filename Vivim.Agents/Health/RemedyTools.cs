@@ -51,6 +51,7 @@ internal sealed class RemedyTools(ClusterAccess cluster)
         {
             Effect = V1.ToolEffect.Compensable,
             IsIdempotent = true,
+            DependsOnOthers = true,
             Timeout = TimeSpan.FromSeconds(20),
             Verify = (arguments, _, cancellation) => Check(NodeEndpoint.CheckDelivery, arguments, cancellation),
         },
@@ -61,6 +62,7 @@ internal sealed class RemedyTools(ClusterAccess cluster)
         {
             Effect = V1.ToolEffect.Compensable,
             IsIdempotent = true,
+            DependsOnOthers = true,
         };
 
     private async Task<string> ChangeLink(string type, JsonElement arguments, CancellationToken cancellation)

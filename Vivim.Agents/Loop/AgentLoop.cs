@@ -18,6 +18,9 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
     /// <summary>How often a cycle that changes nothing is recorded.</summary>
     private const long IdleReportMs = 60_000;
 
+    /// <summary>A proposal waits at least this long, so that a flapping problem does not get a new one in each cycle.</summary>
+    private const long MinWaitMs = 60_000;
+
     private const int MaxTraceLength = 300;
 
     /// <summary>
@@ -74,9 +77,27 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
     private async Task<Observation> Observe(string cursor, CancellationToken cancellation)
     {
         var seen = await Agent.Behavior.Observe(Agent.Context, cursor, cancellation);
+        if (seen.IsMoot is { } isMoot) await Withdraw(isMoot, cancellation);
         return seen.TasksForModel.Count > 0 && await reasoner.FindLackOfModel(Agent, cancellation) is null
             ? seen with { Tasks = [.. seen.Tasks, .. seen.TasksForModel] }
             : seen;
+    }
+
+    private async Task Withdraw(Func<AgentTask, bool> isMoot, CancellationToken cancellation)
+    {
+        if (await runtime.Store.Read(tables => ListMoot(tables).Count == 0, cancellation)) return;
+        await runtime.Store.Write(tables =>
+        {
+            incarnation.RequireActive(tables);
+            foreach (var decision in ListMoot(tables))
+            {
+                decision.MoveTo(DecisionState.Expired, "its problem has ended");
+                tables.Decisions.Save(decision);
+            }
+        });
+
+        List<Decision> ListMoot(AgentTables tables) => tables.Decisions.ListOpen(Agent.Name).FindAll(decision =>
+            decision.State == DecisionState.AwaitingApproval && tables.NowMs - decision.CreatedMs > MinWaitMs && isMoot(decision.Task));
     }
 
     private List<WorkItem> FetchTasks(AgentTables tables, Observation? observation) =>

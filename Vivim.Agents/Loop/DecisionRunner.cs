@@ -135,7 +135,12 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
     /// <summary>Learns from the outcome, and rolls back an act that has failed its verification.</summary>
     private void Conclude(AgentTables tables, Decision decision)
     {
-        tables.Agents.Update(Agent.Name, record => LearningCore.RecordOutcome(record, decision, tables.NowMs));
+        var tool = decision.Call.Tool;
+        if (!(Agent.Tools.Names.Contains(tool) && Agent.Tools.Require(tool).DependsOnOthers))
+        {
+            tables.Agents.Update(Agent.Name, record => LearningCore.RecordOutcome(record, decision, tables.NowMs));
+        }
+
         if (decision is not { State: DecisionState.Failed, Undo: { } undo }) return;
         var rollback = Agent.DraftUndo(decision, undo, $"the act has not worked: {decision.Note}", tables.NowMs);
         tables.Decisions.Save(rollback);

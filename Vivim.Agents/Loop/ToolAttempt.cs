@@ -94,7 +94,9 @@ internal sealed class ToolAttempt(AgentRuntime runtime, AgentProfile agent, Deci
         }
         catch (Exception e) when (e is OperationCanceledException or CallRefusedException or DbException)
         {
-            return new AttemptOutcome(AttemptEnd.Done, $"not verified: {e.Message}");
+            // Somebody may have stopped the agent because of this very act, so an act on trial does not stay.
+            var isOnTrial = tool is { VerifyTimeout: not null, Undo: not null };
+            return new AttemptOutcome(isOnTrial ? AttemptEnd.Failed : AttemptEnd.Done, $"not verified: {e.Message}");
         }
     }
 }

@@ -59,9 +59,12 @@ internal sealed class LogTable(Sql sql, SegmentTable segments, long nowMs)
             entry.Sequence, entry.Agent, entry.Decision?.Id ?? 0, head.Bytes);
     }
 
-    /// <summary>Whether any entry is an agent's or a grant's.</summary>
-    public bool HasAgents() =>
-        sql.Query("SELECT 1 FROM agent_log WHERE agent > '' LIMIT 1", _ => true).Count > 0 || segments.HasAgents();
+    /// <summary>Whether any entry is a grant's, or an agent's other than some.</summary>
+    public bool HasAgentsBeside(IReadOnlyList<string> agents) =>
+        sql.Query("SELECT DISTINCT agent FROM agent_log WHERE agent > ''", row => row.GetString(0))
+            .Concat(segments.ListAgents())
+            .Except(agents)
+            .Any();
 
     /// <summary>Reads the table's entries that follow a sequence number, oldest first.</summary>
     public List<StoredEntry> ReadAfter(long sequence, int limit) => sql.Query(

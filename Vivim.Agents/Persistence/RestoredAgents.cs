@@ -10,6 +10,8 @@ internal static class RestoredAgents
     private const string Reason = "the agents were restored from a backup, and do not know what they have done since; "
         + "repeat your later stops, definitions and feedback";
 
+    private static readonly string[] SelfStarting = ["network-health", "moderation"];
+
     /// <summary>Stops the agents once in a restored folder. Call it before the agents' region starts.</summary>
     public static void StopOnce(SqlDatabase database, string restoreId, bool isFounder, TimeProvider clock)
     {
@@ -36,9 +38,11 @@ internal static class RestoredAgents
     {
         if (tables.Log.Head.Sequence > 0) tables.Log.Append(new() { Kind = DecisionLogKind.Restored });
 
-        // The stop silences people's assistants too, which is needless where no agent has ever had a task.
-        var hasStarted = tables.Agents.List().Exists(agent => agent is { Running: true, IsStartUnlogged: false });
-        if (tables.Log.HasAgents() || hasStarted) StopAgents(tables);
+        // The stop silences people's assistants too. That is needless if only the built-in agents have run, and by themselves:
+        // they repeat nothing harmful, and the node needs its health agent most now.
+        var running = tables.Agents.List().FindAll(agent => agent.Running);
+        var exempt = running.Where(agent => agent.IsAutomatic).Select(agent => agent.Name).Intersect(SelfStarting).ToList();
+        if (running.Count > exempt.Count || tables.Log.HasAgentsBeside(exempt)) StopAgents(tables);
 
         // A grant may have been revoked since.
         while (tables.Grants.ListLive(endsByMs: long.MaxValue) is [_, ..] grants)

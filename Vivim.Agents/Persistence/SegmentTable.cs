@@ -84,7 +84,7 @@ internal sealed class SegmentTable(Sql sql)
     public StoredEntry? FindEntry(long sequence) =>
         FindAtOrBefore(sequence) is { } segment ? ReadEntries(segment).Find(entry => entry.Sequence == sequence) : null;
 
-    public bool HasAgents() => sql.Query("SELECT 1 FROM agent_segment_agent LIMIT 1", _ => true).Count > 0;
+    public List<string> ListAgents() => sql.Query("SELECT DISTINCT agent FROM agent_segment_agent", row => row.GetString(0));
 
     /// <param name="agents">Those who have entries in it.</param>
     public void Add(LogSegmentInfo segment, byte[] file, IEnumerable<string> agents)

@@ -9,14 +9,14 @@ namespace Vivim.Agents.Runtime;
 /// <summary>
 /// Starts and stops agents by their setting <c>autostart</c>, unless an operator has ever done either.
 ///
-/// A key for an agent brings an account for the log, anchors on the chain, and the emergency stop after a restore. So an
-/// agent that needs no account gets its key, and its start the entry in the log, only with its first task.
+/// A key for an agent brings an account for the log, and anchors on the chain. So an agent that needs no account gets its
+/// key, and its start the entry in the log, only with its first task. A healthy node then adds nothing to the chain.
 /// </summary>
 internal sealed class Autostarter(AgentRuntime runtime)
 {
     private const string Cause = "by its setting autostart";
 
-    /// <summary>Brings every agent in line with its setting. Any node may do so at its start.</summary>
+    /// <summary>Brings every agent in line with its setting. Two nodes may do so at once.</summary>
     /// <param name="isPublic">Whether the node has a public URL.</param>
     public async Task Apply(bool isPublic, CancellationToken cancellation)
     {

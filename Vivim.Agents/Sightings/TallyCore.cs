@@ -49,7 +49,7 @@ internal sealed class TallyCore
         var tallies =
             from report in reports.Values
             from sighting in report.Sightings.Distinct()
-            where Enum.IsDefined(sighting.Kind)
+            where Enum.IsDefined(sighting.Kind) && (sighting.Kind != SightingKind.ChainStalled || sighting.Subject == default)
             group report.Validator by sighting into voters
             let power = voters.Aggregate(0UL, (sum, voter) => sum + validators[validators.IndexOf(voter)].Power)
             orderby power descending, voters.Key.Kind

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
@@ -35,6 +36,7 @@ internal sealed class AgentWiring
     private const int Shards = 16;
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AutostartInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProfileInterval = TimeSpan.FromSeconds(5);
 
     private readonly PartContext node;
@@ -96,7 +98,7 @@ internal sealed class AgentWiring
     {
         var anchorer = new LogAnchorer(Runtime, chain);
         await anchorer.DetectRestore(cancellation);
-        await new Autostarter(Runtime).Apply(isPublic: PublicUrl.Read(node.Settings) is not null, cancellation);
+        await Autostart(cancellation);
         await definitions.Refresh(cancellation);
         await ClusterSharding.Get(node.System).StartAsync(
             AgentRegion.Name,
@@ -121,8 +123,14 @@ internal sealed class AgentWiring
         node.Loggers.CreateLogger<AgentRuntime>(),
         node.Stopping);
 
+    /// <summary>It waits for the end of an upgrade, because any node may host the agent, and must know its restrictions.</summary>
+    private Task Autostart(CancellationToken cancellation) => MemberVersions.AreMixed(node.System)
+        ? Task.CompletedTask
+        : new Autostarter(Runtime).Apply(isPublic: PublicUrl.Read(node.Settings) is not null, cancellation);
+
     private void StartDuties(LogAnchorer anchorer)
     {
+        duties.StartOnLeader("agent-autostart", AutostartInterval, Autostart);
         duties.StartOnEveryNode("agent-stops", SweepInterval, _ => Runtime.Guard.StorePending());
         duties.StartOnEveryNode("agent-monitor", SweepInterval, new OversightMonitor(Runtime, node.Meter).Refresh);
         duties.StartOnLeader("agent-coordinator", SweepInterval, new AgentCoordinator(Runtime).Sweep);

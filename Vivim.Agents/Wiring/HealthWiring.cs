@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Actors;
 using Vivim.Actors.Health;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
@@ -44,7 +45,7 @@ internal sealed class HealthWiring(PartContext node, AgentStore store, IChain ch
 
     public NetworkHealthBehavior CreateBehavior(IExpectedNodes nodes)
     {
-        var cluster = new ClusterAccess(nodes, workers, node.Clock);
+        var cluster = new ClusterAccess(nodes, workers, node.Clock) { IsUpgrading = () => MemberVersions.AreMixed(node.System) };
         var emptyBlockInterval = TimeSpan.FromMilliseconds(chain.Genesis.Parameters.EmptyBlockIntervalMs);
         return new NetworkHealthBehavior(
             cluster,

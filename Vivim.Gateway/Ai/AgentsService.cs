@@ -47,11 +47,14 @@ internal sealed class AgentsService(
     public override Task<V1.EmergencyStop> ResumeAgents(V1.ResumeAgentsRequest request, ServerCallContext context) =>
         control.Value.Resume(context.Caller().Name);
 
-    public override Task<V1.ListIncidentsResponse> ListIncidents(V1.ListIncidentsRequest request, ServerCallContext context) =>
-        incidents.Value.List(request, context.CancellationToken);
+    public override async Task<V1.ListIncidentsResponse> ListIncidents(V1.ListIncidentsRequest request, ServerCallContext context)
+    {
+        var list = await incidents.Value.List(request, context.CancellationToken);
+        return new V1.ListIncidentsResponse { Incidents = { list.Incidents.Select(incident => HideLog(incident, context)) } };
+    }
 
-    public override Task<V1.Incident> GetIncident(V1.GetIncidentRequest request, ServerCallContext context) =>
-        incidents.Value.Get(request.Id, context.CancellationToken);
+    public override async Task<V1.Incident> GetIncident(V1.GetIncidentRequest request, ServerCallContext context) =>
+        HideLog(await incidents.Value.Get(request.Id, context.CancellationToken), context);
 
     public override Task<V1.ListDecisionsResponse> ListDecisions(
         V1.ListDecisionsRequest request, ServerCallContext context) =>
@@ -100,4 +103,11 @@ internal sealed class AgentsService(
     public override Task<V1.ReadLogSegmentResponse> ReadLogSegment(
         V1.ReadLogSegmentRequest request, ServerCallContext context) =>
         archive.Value.Read(request, context.CancellationToken);
+
+    /// <summary>A model's evidence quotes the node's log, which only operators may read.</summary>
+    private static V1.Incident HideLog(V1.Incident incident, ServerCallContext context)
+    {
+        if (context.Caller().Kind != CallerKind.Operator) incident.Analysis?.Evidence.Clear();
+        return incident;
+    }
 }

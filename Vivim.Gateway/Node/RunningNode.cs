@@ -77,7 +77,7 @@ internal sealed class RunningNode(
             await journals;
             await starting.Run(NodeStage.Entities);
             await starting.Run(NodeStage.Workers);
-            TuningFile.Start(node.System, node.Folder.FullPath, stopping);
+            node.System.ActorOf(Props.Create(() => new TuningFile(node.Folder.FullPath, stopping)), "tuning-file");
             Offers.Add(await NodeWorkers.Host(node.System, new WorkerRegistry(settings.Cluster.NodeName, node.WorkerTypes), node.Loops));
             await starting.Run(NodeStage.Serve);
             await BecomeReady();

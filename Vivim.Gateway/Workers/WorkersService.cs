@@ -45,8 +45,7 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
         var by = context.Caller().Name;
         if (request.Reset)
         {
-            var untune = new TuneWorker(request.WorkerId, TuneWorker.Everything, TuneWorker.Reset, by);
-            await Ask<TuneAnswer>(untune, context.CancellationToken);
+            await Untune(request.WorkerId, by, context.CancellationToken);
             var order = new OrderWorker(request.WorkerId, WorkerOrdered.None with { By = by });
             var reset = await Ask<WorkerReport>(order, context.CancellationToken);
             // Dropping an order or a pause has begun the restart.
@@ -148,6 +147,13 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
             TaskRefusal.WorkerAway => throw ErrorReason.WorkerAway.Because(answer.Message),
             _ => throw ErrorReason.InvalidArgument.Because(answer.Message),
         };
+    }
+
+    /// <summary>Takes back what agents have changed. A worker that declares no tunable setting takes no changes.</summary>
+    private async Task Untune(string id, string by, CancellationToken cancellation)
+    {
+        if ((await Ask<WorkerReport>(new ReadWorker(id), cancellation)).Controls.Tunables.Count == 0) return;
+        await AskRegion<TuneAnswer>(new TuneWorker(id, TuneWorker.Everything, TuneWorker.Reset, by), cancellation);
     }
 
     private V1.Worker Silent(string id, string note) =>

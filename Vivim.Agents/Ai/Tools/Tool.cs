@@ -55,8 +55,14 @@ internal sealed record Tool(
     /// </summary>
     public Func<JsonElement, JsonElement, CancellationToken, Task<string?>>? Verify { get; init; }
 
-    /// <summary>How long an act has to show that it has worked. If null, <see cref="Timeout"/>.</summary>
+    /// <summary>
+    /// The trial in which an act must show that it has worked. An interrupted trial is a failed one. Without a trial, the act
+    /// has <see cref="Timeout"/>.
+    /// </summary>
     public TimeSpan? VerifyTimeout { get; init; }
+
+    /// <summary>Whether it fails whenever another operator is away, so that a failure teaches nothing about the tool.</summary>
+    public bool DependsOnOthers { get; init; }
 
     /// <summary>Takes a call's arguments, and returns why it needs a person at every autonomy level, or null.</summary>
     public Func<JsonElement, string?>? FindApprovalReason { get; init; }

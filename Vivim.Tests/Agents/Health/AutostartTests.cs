@@ -1,3 +1,5 @@
+using Vivim.Agents.Persistence;
+using Vivim.Agents.Runtime;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Agents.Health;
@@ -37,6 +39,13 @@ public sealed class AutostartTests : IDisposable
             var restrained = await Show(node, Moderation);
             Assert.Equal(AutonomyLevel.Advisory, restrained.Level);
             Assert.Contains("only proposes", Assert.Single(restrained.Warnings));
+            var store = node.Gateway.Node.Offers.Require<AgentRuntime>().Store;
+            await store.Write(RestoredAgents.Stop);
+            Assert.False((await node.Agents.ListAgentsAsync(new())).Stop.Stopped);
+
+            var off = await node.Agents.DefineAgentAsync(new() { Name = Moderation, Settings = { ["autostart"] = "off" } });
+            Assert.Equal(AutonomyLevel.Advisory, off.Level);
+            await Eventually.Async(async () => !(await Show(node, Moderation)).Running);
             Assert.Equal(AutonomyLevel.Autonomous, (await node.Agents.StartAgentAsync(new() { Name = Moderation })).Level);
             await node.Agents.StopAgentAsync(new() { Name = Health });
         }

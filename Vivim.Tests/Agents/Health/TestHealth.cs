@@ -17,7 +17,10 @@ internal static class TestHealth
     public static NetworkHealthBehavior CreateBehavior(Offers offers, TimeSpan grace, ILogger log, TimeProvider time)
     {
         var clock = TimeProvider.System;
-        var cluster = new ClusterAccess(offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(offers), clock);
+        var cluster = new ClusterAccess(offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(offers), clock)
+        {
+            IsUpgrading = () => false,
+        };
         var chain = offers.Require<IChain>();
         var incidents = offers.Require<IncidentBook>();
         var sightings = new OwnSightings(chain, offers.Require<AgentRuntime>().Store);

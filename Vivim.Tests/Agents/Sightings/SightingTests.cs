@@ -39,7 +39,7 @@ public sealed class SightingTests : IDisposable
     public void Votes_weigh_by_power_and_a_repeated_sighting_counts_once()
     {
         core.TryAdd(Report(0, Now, Wave, Wave, Wave), Set, Now);
-        core.TryAdd(Report(1, Now, Wave, Wave with { Kind = (SightingKind)99 }), Set, Now);
+        core.TryAdd(Report(1, Now, Wave, Wave with { Kind = (SightingKind)99 }, Wave with { Kind = SightingKind.ChainStalled }), Set, Now);
         Assert.Equal((30, false), Count(Now));
 
         core.TryAdd(Report(3, Now, Wave), Set, Now);

@@ -95,7 +95,8 @@ public sealed class SettingsReader
 
     /// <summary>Every setting that has a value, ordered by key. A secret appears only if it is given, and without its value.</summary>
     public IEnumerable<EffectiveSetting> Effective => sources
-        .Select(given => new EffectiveSetting($"{Root}.{given.Key}", values[given.Key], IsOperators(given.Key) ? given.Value : null))
+        .Select(given => new EffectiveSetting(
+            $"{Root}.{given.Key}", values[given.Key], IsOperators(given.Key) ? given.Value : null))
         .Concat(SecretKeys.Select(key => new EffectiveSetting($"{Root}.{key}", null, SourceOfSecret(key)))
             .Where(secret => secret.Source is not null))
         .OrderBy(setting => setting.Key, StringComparer.Ordinal);
@@ -231,7 +232,8 @@ public sealed class SettingsReader
     internal bool IsGiven(string key) => sources.ContainsKey(key);
 
     /// <summary>Whether a setting's value is no default.</summary>
-    public bool IsOperators(string key) => sources.TryGetValue(key, out var source) && source != referenceFile && source != PartSource;
+    public bool IsOperators(string key) =>
+        sources.TryGetValue(key, out var source) && source != referenceFile && source != PartSource;
 
     /// <summary>Creates the exception for an invalid value.</summary>
     public SettingsException Wrong(string key, string value, string allowed) =>

@@ -94,7 +94,8 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
         RequireOneVersion();
         var region = workers.Value.Region;
         var before = await region.Ask<ScaleReport>(new ReadScale(type), AnswerTimeout, cancellation);
-        var after = await region.Ask<ScaleReport>(new SetScale(type, count, by) { IsSuggestion = true }, AnswerTimeout, cancellation);
+        var suggestion = new SetScale(type, count, by) { IsSuggestion = true };
+        var after = await region.Ask<ScaleReport>(suggestion, AnswerTimeout, cancellation);
         return after.Refusal.Length == 0 ? before.State.Count : throw new NothingDoneException(after.Refusal);
     }
 
@@ -102,7 +103,11 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     /// <exception cref="NothingDoneException">The worker cannot run there.</exception>
     public void Move(string worker, string node)
     {
-        if (workers.Value.Registry.TypeOf(worker) is not { IsMovable: true }) throw new NothingDoneException($"{worker} cannot move");
+        if (workers.Value.Registry.TypeOf(worker) is not { IsMovable: true })
+        {
+            throw new NothingDoneException($"{worker} cannot move");
+        }
+
         if (node.Length > 0) RequireUp(node);
         RequireOneVersion();
         var message = CreateMessage(WorkerMessage.Everyone, NodeEndpoint.PlaceWorker, new Placement(worker, node));
@@ -122,7 +127,8 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     {
         if (IsUpgrading()) return [];
         var answers = await Task.WhenAll(ListUp().Select(Exchange));
-        return [.. answers.SelectMany(all => all).OrderByDescending(tally => tally.Power).DistinctBy(tally => (tally.Kind, tally.Subject))];
+        var strongestFirst = answers.SelectMany(all => all).OrderByDescending(tally => tally.Power);
+        return [.. strongestFirst.DistinctBy(tally => (tally.Kind, tally.Subject))];
 
         async Task<List<Tally>> Exchange(string node)
         {
@@ -185,7 +191,8 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
 
     private void RequireUp(string node)
     {
-        if (!ListUp().Contains(node)) throw new NothingDoneException($"no node {node} is up; there are: {string.Join(", ", ListUp())}");
+        if (ListUp().Contains(node)) return;
+        throw new NothingDoneException($"no node {node} is up; there are: {string.Join(", ", ListUp())}");
     }
 
     private async Task<NodeReading> ReadNode(string name, bool isUp, CancellationToken cancellation)

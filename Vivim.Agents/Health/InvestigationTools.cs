@@ -67,14 +67,18 @@ internal sealed partial class InvestigationTools(ClusterAccess cluster, Incident
             [
                 ToolSchema.Number(IncidentArgument, "The incident's id.", long.MaxValue),
                 ToolSchema.Text("cause", "What has happened, and why.", MaxTextLength),
-                ToolSchema.Text("evidence", "The figures, events and log lines that show it, one in each line.", 4 * MaxTextLength),
+                ToolSchema.Text(
+                    "evidence", "The figures, events and log lines that show it, one in each line.", 4 * MaxTextLength),
                 ToolSchema.Text("advice", "What a person should do.", MaxTextLength),
             ],
             Annotate),
     ];
 
     private static Tool CreateRead(
-        string name, string description, ToolSchema.Argument[] arguments, Func<JsonElement, CancellationToken, Task<object>> read)
+        string name,
+        string description,
+        ToolSchema.Argument[] arguments,
+        Func<JsonElement, CancellationToken, Task<object>> read)
     {
         return new Tool(name, description, ToolSchema.Of(arguments), Run) { Effect = V1.ToolEffect.None, IsIdempotent = true };
 
@@ -112,7 +116,8 @@ internal sealed partial class InvestigationTools(ClusterAccess cluster, Incident
             let happened = item.Event
             where happened is not null
             select Clean(
-                $"{FormatTime(happened.AtMs)} {item.Node} {happened.Kind} {happened.Path} {happened.Detail} {happened.Cause.Message}");
+                $"{FormatTime(happened.AtMs)} {item.Node} {happened.Kind} {happened.Path} "
+                + $"{happened.Detail} {happened.Cause.Message}");
         return new { UntrustedEvents = lines.ToList() };
     }
 
@@ -125,7 +130,8 @@ internal sealed partial class InvestigationTools(ClusterAccess cluster, Incident
         await foreach (var item in new LogFeed(system).Tail(filter, last, node: null, watch: false, cancellation))
         {
             if (item.Record is not { } record) continue;
-            var line = Clean($"{FormatTime(record.AtMs)} {item.Node} {record.Severity} {record.Message} {record.Failure.Message}");
+            var line = Clean(
+                $"{FormatTime(record.AtMs)} {item.Node} {record.Severity} {record.Message} {record.Failure.Message}");
             if (line.Contains(wanted, StringComparison.OrdinalIgnoreCase)) lines.Add(line);
         }
 
@@ -134,7 +140,8 @@ internal sealed partial class InvestigationTools(ClusterAccess cluster, Incident
 
     private async Task<object> Annotate(JsonElement arguments, CancellationToken cancellation)
     {
-        var lines = arguments.GetText("evidence").Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var lines = arguments.GetText("evidence")
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var analysis = new V1.IncidentAnalysis
         {
             Cause = ToLine(arguments.GetText("cause")),

@@ -29,14 +29,16 @@ internal sealed class NetworkWatch(IChain chain, IValidatorKeys keys, OwnSightin
         if (lasting.Any(issue => issue.Kind == IssueKind.ChainStalled)) told.Insert(0, new(SightingKind.ChainStalled, default));
         var tallies = await cluster.ExchangeSightings(shares ? [.. told.Take(SightingReport.MaxSightings)] : [], cancellation);
 
-        var confirmed = tallies.Where(tally => tally.IsConfirmed).Select(tally => new Sighting(tally.Kind, Hash256.FromHex(tally.Subject)));
+        var confirmed = tallies.Where(tally => tally.IsConfirmed)
+            .Select(tally => new Sighting(tally.Kind, Hash256.FromHex(tally.Subject)));
         List<NetworkIssue> issues = [];
         foreach (var sighting in seen.Where(IsSilence).Union(confirmed))
         {
             var tally = tallies.Find(one => one.Kind == sighting.Kind && one.Subject == $"{sighting.Subject}");
             var issue = sighting.Kind switch
             {
-                SightingKind.ValidatorSilent => await DescribeSilence(sighting, seen.Contains(sighting), tally, tip, cancellation),
+                SightingKind.ValidatorSilent =>
+                    await DescribeSilence(sighting, seen.Contains(sighting), tally, tip, cancellation),
                 SightingKind.SpamWave => DescribeWave(sighting.Subject),
                 _ => new NetworkIssue(IssueKind.NetworkStalled, "other operators see the chain stalled")
                 {
@@ -74,7 +76,8 @@ internal sealed class NetworkWatch(IChain chain, IValidatorKeys keys, OwnSightin
         var key = new PublicKey(sighting.Subject.Bytes);
         var did = Name(sighting.Subject);
         var isOwn = keys.All.Contains(key);
-        var canDraft = isSeenHere && !isOwn && tally is { HasQuorum: true } && tip.System.Policy.Current == VotingPower.Authority;
+        var canDraft = isSeenHere && !isOwn && tally is { HasQuorum: true }
+            && tip.System.Policy.Current == VotingPower.Authority;
         var whose = isOwn ? "your" : "another operator's";
         return new NetworkIssue(IssueKind.ValidatorSilent, $"{whose} validator {did} neither signs nor proposes blocks")
         {

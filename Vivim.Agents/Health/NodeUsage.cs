@@ -15,7 +15,8 @@ internal sealed record NodeUsage(
     public static NodeUsage Measure(PartMeters meters)
     {
         var activities = meters.All
-            .Select(meter => new ActivityUsage(meter.Name, meter.Calls, meter.Failures, meter.Backlog, meter.Outage.Problem is not null))
+            .Select(meter => new ActivityUsage(
+                meter.Name, meter.Calls, meter.Failures, meter.Backlog, meter.Outage.Problem is not null))
             .Where(activity => activity.Failures > 0 || activity.Backlog > 0)
             .OrderByDescending(activity => activity.IsFailing)
             .ThenByDescending(activity => activity.Failures + activity.Backlog);

@@ -25,12 +25,14 @@ internal sealed record Remedy(string Tool, string Reason)
     /// <summary>Returns the remedy, or null if the issue is only reported.</summary>
     public static Remedy? Find(NetworkIssue issue) => issue.Kind switch
     {
-        IssueKind.WorkerFailed => new(RestartWorker, "supervision has not brought the worker back; a restart ends its back-off"),
+        IssueKind.WorkerFailed => new(
+            RestartWorker, "supervision has not brought the worker back; a restart ends its back-off"),
         IssueKind.WorkerUnhealthy => Hourly(
             RestartWorker, "the worker fails its health check; a restart helps unless the cause lies outside it"),
         IssueKind.WorkerOverLimit when issue.CpuPercent > 0 => Hourly(
             RetuneWorker, "the worker's share of a processor keeps it from its work, and it declares a higher one safe"),
-        IssueKind.WorkerOverLimit when issue.Job.Length > 0 => Hourly(RunJob, "the worker declares that this job lowers the figure"),
+        IssueKind.WorkerOverLimit when issue.Job.Length > 0 => Hourly(
+            RunJob, "the worker declares that this job lowers the figure"),
         IssueKind.LinkCut => new(ReconnectPeer, "the operator wants this link; a dial now ends the back-off")
         {
             RepeatAfter = TimeSpan.FromMinutes(10),

@@ -7,7 +7,8 @@ namespace Vivim.Agents.Health;
 
 /// <summary>
 /// The remedies for a node's disk and backups. Each runs the jobs that a worker declares for the sign, and only while the
-/// problem exists. The jobs are durable tasks under the call's key, so a call that is repeated after its timeout waits for the same.
+/// problem exists. The jobs are durable tasks under the call's key, so a call that is repeated after its timeout waits
+/// for the same.
 /// </summary>
 internal sealed class StorageTools(ClusterAccess cluster)
 {
@@ -53,7 +54,8 @@ internal sealed class StorageTools(ClusterAccess cluster)
 
     /// <summary>It looks at the folder alone, as if the worker were idle.</summary>
     private static NetworkIssue? FindBackupIssue(string node, NodeMetrics metrics) => metrics.Backups is { } backups
-        ? NodeDiagnosisCore.Diagnose(node, backups, new WorkerReading("WORKER", WorkerState.Running, HealthStatus.Unknown, "", 0))
+        ? NodeDiagnosisCore.Diagnose(
+            node, backups, new WorkerReading("WORKER", WorkerState.Running, HealthStatus.Unknown, "", 0))
         : null;
 
     /// <param name="kinds">The kinds of job to run, in this order.</param>

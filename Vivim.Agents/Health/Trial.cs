@@ -67,7 +67,8 @@ internal sealed class Trial(ClusterAccess cluster, TimeSpan period, TimeProvider
     private async Task Screen(JsonElement arguments, CancellationToken cancellation)
     {
         if (await Read(arguments, cancellation) is { } figure && figure.Value > figure.Limit) return;
-        throw ErrorReason.InvalidArgument.Because($"{GetFigure(arguments)} is no figure above its limit; read_health lists those");
+        throw ErrorReason.InvalidArgument.Because(
+            $"{GetFigure(arguments)} is no figure above its limit; read_health lists those");
     }
 
     private async Task<string?> Verify(JsonElement arguments, JsonElement result, CancellationToken cancellation)

@@ -30,7 +30,8 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
 
     private static readonly ToolSchema.Argument Worker = ToolSchema.Text("worker", "A worker's id.");
 
-    public IEnumerable<Tool> Create() => [CreateRestart(), CreateRetune(), CreatePause(), CreateScale(), CreateMove(), CreateJob(), CreateRevert()];
+    public IEnumerable<Tool> Create() =>
+        [CreateRestart(), CreateRetune(), CreatePause(), CreateScale(), CreateMove(), CreateJob(), CreateRevert()];
 
     private static string GetWorker(JsonElement arguments) => arguments.GetText(Worker.Name);
 
@@ -59,7 +60,12 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
     private Tool CreateRetune() => trial.CreateTool(
         Remedy.RetuneWorker,
         "Changes one of the tunable settings that read_worker lists, within its bounds.",
-        [Worker, ToolSchema.Text("setting", "Its name."), ToolSchema.Number("value", "Its new value.", int.MaxValue), Trial.Figure],
+        [
+            Worker,
+            ToolSchema.Text("setting", "Its name."),
+            ToolSchema.Number("value", "Its new value.", int.MaxValue),
+            Trial.Figure,
+        ],
         Retune) with
     {
         Undo = (arguments, result) => Revert(arguments, result, arguments.GetText("setting")),
@@ -73,7 +79,8 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
         async (arguments, _, cancellation) =>
         {
             var pauseMs = (ulong)(arguments.GetNumber("minutes") * TimeSpan.MillisecondsPerMinute);
-            await cluster.Tune(new TuneWorker(await Require(arguments, cancellation), TuneWorker.Pause, pauseMs, by), cancellation);
+            var worker = await Require(arguments, cancellation);
+            await cluster.Tune(new TuneWorker(worker, TuneWorker.Pause, pauseMs, by), cancellation);
             return [];
         }) with
     {
@@ -88,7 +95,8 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
         async (arguments, _, cancellation) =>
         {
             var worker = await Require(arguments, cancellation);
-            return new JsonObject { ["former"] = await cluster.Scale(worker, (int)arguments.GetNumber(Count), by, cancellation) };
+            var former = await cluster.Scale(worker, (int)arguments.GetNumber(Count), by, cancellation);
+            return new JsonObject { ["former"] = former };
         }) with
     {
         Undo = (arguments, result) => Revert(arguments, result, Count),
@@ -115,7 +123,11 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
         {
             var worker = await Require(arguments, cancellation);
             var job = arguments.GetText("job");
-            if (FindJobPermission(arguments) == AgentPermission.Never) throw new NothingDoneException($"{worker} offers agents no job {job}");
+            if (FindJobPermission(arguments) == AgentPermission.Never)
+            {
+                throw new NothingDoneException($"{worker} offers agents no job {job}");
+            }
+
             return new JsonObject { ["outcome"] = NodeEndpoint.Shorten(await cluster.RunJob(worker, job, key, cancellation)) };
         }) with
     {
@@ -128,7 +140,8 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
     private Tool CreateRevert()
     {
         var change = ToolSchema.Text("change", $"A setting, {TuneWorker.Pause}, {Count} or {Place}.");
-        var value = ToolSchema.Number("value", "The former value, if an agent had set one.", int.MaxValue) with { IsOptional = true };
+        var value =
+            ToolSchema.Number("value", "The former value, if an agent had set one.", int.MaxValue) with { IsOptional = true };
         return new Tool(RevertWorker, "Takes an agent's change of a worker back.", ToolSchema.Of(Worker, change, value), Run)
         {
             Effect = V1.ToolEffect.Compensable,
@@ -140,7 +153,9 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
         async Task<string> Run(JsonElement arguments, string key, CancellationToken cancellation)
         {
             var worker = GetWorker(arguments);
-            var former = arguments.TryGetProperty(value.Name, out _) ? (ulong)arguments.GetNumber(value.Name) : TuneWorker.Reset;
+            var former = arguments.TryGetProperty(value.Name, out _)
+                ? (ulong)arguments.GetNumber(value.Name)
+                : TuneWorker.Reset;
             var name = arguments.GetText(change.Name);
             if (name == Place) cluster.Move(worker, node: "");
             else if (name == Count) await cluster.Scale(worker, (int)former, by, cancellation);
@@ -155,8 +170,8 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
         var name = arguments.GetText("setting");
         var value = (ulong)arguments.GetNumber("value");
         var tunables = (await cluster.ReadWorker(worker, cancellation)).Controls.Tunables;
-        var before = tunables.FirstOrDefault(tunable => tunable.Name == name) ?? throw new NothingDoneException(
-            $"{worker} has no such tunable setting; it has: {string.Join(", ", tunables.Select(one => one.Name).DefaultIfEmpty("none"))}");
+        var before = tunables.FirstOrDefault(tunable => tunable.Name == name)
+            ?? throw new NothingDoneException($"{worker} has no such tunable setting; see: vivim workers show {worker}");
         await cluster.Tune(new TuneWorker(worker, name, value, by), cancellation);
 
         // A second attempt finds its own value, which is nothing to go back to.
@@ -172,7 +187,8 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
     }
 
     private AgentPermission FindJobPermission(JsonElement arguments) =>
-        cluster.Describe(GetWorker(arguments))?.Worker.Jobs.FirstOrDefault(job => job.Name == arguments.GetText("job"))?.Permission
+        cluster.Describe(GetWorker(arguments))?.Worker.Jobs
+            .FirstOrDefault(job => job.Name == arguments.GetText("job"))?.Permission
         ?? AgentPermission.Never;
 
     private bool IsLowering(JsonElement arguments)

@@ -97,7 +97,8 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
         });
 
         List<Decision> ListMoot(AgentTables tables) => tables.Decisions.ListOpen(Agent.Name).FindAll(decision =>
-            decision.State == DecisionState.AwaitingApproval && tables.NowMs - decision.CreatedMs > MinWaitMs && isMoot(decision.Task));
+            decision.State == DecisionState.AwaitingApproval && tables.NowMs - decision.CreatedMs > MinWaitMs
+            && isMoot(decision.Task));
     }
 
     private List<WorkItem> FetchTasks(AgentTables tables, Observation? observation) =>

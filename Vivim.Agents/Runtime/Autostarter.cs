@@ -23,7 +23,8 @@ internal sealed class Autostarter(AgentRuntime runtime)
         var records = (await runtime.Store.Read(tables => tables.Agents.List(), cancellation)).ToDictionary(one => one.Name);
         foreach (var agent in runtime.Registry.All)
         {
-            var isWanted = agent.Definition.Autostart is Autostart.On || (agent.Definition.Autostart is Autostart.Public && isPublic);
+            var setting = agent.Definition.Autostart;
+            var isWanted = setting == Autostart.On || (setting == Autostart.Public && isPublic);
             var record = records.GetValueOrDefault(agent.Name) ?? new();
             if (isWanted && IsUntouched(record)) await Start(agent, cancellation);
             else if (!isWanted && record.IsAutomatic) await runtime.Store.Write(tables => Stop(tables, agent.Name));
@@ -56,7 +57,11 @@ internal sealed class Autostarter(AgentRuntime runtime)
     {
         var before = tables.Agents.Get(name);
         if (!before.IsAutomatic) return;
-        if (!before.IsStartUnlogged) tables.Log.Append(new() { Kind = DecisionLogKind.AgentStopped, Agent = name, Detail = Cause });
+        if (!before.IsStartUnlogged)
+        {
+            tables.Log.Append(new() { Kind = DecisionLogKind.AgentStopped, Agent = name, Detail = Cause });
+        }
+
         tables.Agents.Update(name, record => record.Running = false);
         tables.Agents.EndAutomatic(name);
     }

@@ -65,7 +65,8 @@ internal sealed record SightingReport(PublicKey Validator, long AtMs, IReadOnlyL
     public byte[] ToBytes()
     {
         var signature = Signature;
-        return new CanonicalWriter().Raw(Validator.Bytes).I64(AtMs).Raw(signature.Bytes).Raw(Sighting.Encode(Sightings)).ToArray();
+        return new CanonicalWriter().Raw(Validator.Bytes).I64(AtMs).Raw(signature.Bytes)
+            .Raw(Sighting.Encode(Sightings)).ToArray();
     }
 
     public bool IsSigned(string chainId) => Validator.Verifies(SigningDomain.Sightings.Frame(chainId, ToBody()), Signature);

@@ -27,6 +27,8 @@ internal sealed class SilenceCore(ValidatorSet validators)
 
     public IEnumerable<PublicKey> ListSilent() => Enumerable.Range(0, validators.Count)
         .Select(index => validators[index])
-        .Where(one => blocks - lastSeen.GetValueOrDefault(one.Key) >= Math.Max(MinBlocks, 2 * ((validators.TotalPower / one.Power) + 1)))
+        .Where(one => blocks - lastSeen.GetValueOrDefault(one.Key) >= CountTolerated(one))
         .Select(one => one.Key);
+
+    private ulong CountTolerated(Validator validator) => Math.Max(MinBlocks, 2 * ((validators.TotalPower / validator.Power) + 1));
 }

@@ -28,6 +28,7 @@ public sealed class BenchmarkPageTests
             ["calls"] = FormatCalls(GetResult("load-calls")),
             ["messages"] = FormatMessages(GetResult("messages-stored")),
             ["moderation"] = FormatModeration(GetResult("moderation")),
+            ["drills"] = FormatDrills(GetResult("drills")),
             ["rings"] = FormatRings(GetResult("rings")),
             ["runs"] = FormatRuns(),
         });
@@ -190,6 +191,26 @@ public sealed class BenchmarkPageTests
             $"{Read(row, "byEntity").AtLeast(target)}",
             $"{Read(row, "byGrpc").AtLeast(target)}",
         ]);
+
+    private static string FormatDrills(JsonNode run)
+    {
+        var table = Markdown.FormatTable(
+            ["fault", "over without agents", "over with agents", "right cause named", "the agents' acts"],
+            from row in List(run["drills"])
+            select (string[])
+            [
+                $"{row["fault"]}",
+                FormatSeconds(row["repairedWithoutAgents"]),
+                FormatSeconds(row["repaired"]),
+                FormatSeconds(row["explained"]),
+                string.Join(", ", List(row["acts"]).Select(act => $"{act}".ToLowerInvariant())),
+            ]);
+        return $"{table}\nWith agents, {Read(run, "repaired").AtLeast(9)} faults were over without a person, against a target of 9, "
+            + $"and without agents {run["repairedWithoutAgents"]}. Of the rest, {run["escalatedWithTheRightCause"]} had an incident "
+            + $"with the right cause. The bad model's retuning: {run["badModel"]}.\n";
+
+        static string FormatSeconds(JsonNode? seconds) => seconds is null ? "no" : $"{seconds} s";
+    }
 
     private static string FormatModeration(JsonNode run) => Markdown.FormatTable(
         ["classifier", "bad texts", "harmless texts", "recall", "its target", "false alarms", "abstains"],

@@ -83,7 +83,8 @@ internal static class WaveLog
     /// <summary>Lists the posts that a wave had before its proposal, oldest first. Any other decision has none.</summary>
     public static List<Hash256> ListEarlier(Decision wave) => FindKind(wave) is null
         ? []
-        : [.. JsonElement.Parse(wave.Call.Arguments).GetProperty(WithArgument).EnumerateArray().Select(id => Hash256.FromHex($"{id}"))];
+        : [.. JsonElement.Parse(wave.Call.Arguments).GetProperty(WithArgument).EnumerateArray()
+            .Select(id => Hash256.FromHex($"{id}"))];
 
     /// <summary>Finds the wave that a running call covers. That takes a person's approval.</summary>
     /// <param name="key">The call's idempotency key.</param>

@@ -86,7 +86,9 @@ internal sealed class DemoRun : DemoScript
                 $"vivim proof follow {a} {c} -o {AbsencePath}",
                 () => ProveAsync(a.ToString(), c.ToString(), AbsencePath, exists: false, cancellationToken))
             && await StepAsync(
-                "its agent has repaired a worker that the kill left down", "vivim agents incidents", () => AwaitRepairAsync(cancellationToken))
+                "its agent has repaired a worker that the kill left down",
+                "vivim agents incidents",
+                () => AwaitRepairAsync(cancellationToken))
             && await StepAsync(
                 "re-execute the whole chain", $"vivim chain verify --genesis {GenesisPath}", () => VerifyChainAsync(cancellationToken));
     }
@@ -182,7 +184,8 @@ internal sealed class DemoRun : DemoScript
             await Task.Delay(TimeSpan.FromMilliseconds(200), cancellationToken);
         }
 
-        throw new CommandFailedException("DEMO_FAILED", $"the agent has repaired nothing within {RepairTimeout.TotalSeconds} s");
+        throw new CommandFailedException(
+            "DEMO_FAILED", $"the agent has repaired nothing within {RepairTimeout.TotalSeconds} s");
     }
 
     private async Task<string> VerifyChainAsync(CancellationToken cancellationToken)

@@ -42,7 +42,8 @@ internal static class DrillsBenchmark
     {
         await WorkFolder.RemoveStaleAsync();
         List<DrillResult> results = [];
-        foreach (var drill in WorkerDrills.All.Concat(NetworkDrills.All).Where(one => one.Name.Contains(only, StringComparison.Ordinal)))
+        var drills = WorkerDrills.All.Concat(NetworkDrills.All);
+        foreach (var drill in drills.Where(one => one.Name.Contains(only, StringComparison.Ordinal)))
         {
             var runs = await Task.WhenAll(Run(drill, hasAgents: false), Run(drill, hasAgents: true));
             results.Add(runs[1] with { RepairedWithoutAgents = runs[0].Repaired });
@@ -107,7 +108,8 @@ internal static class DrillsBenchmark
                 decision_reason = "it takes the processor from gc",
                 decision_confidence = 0.99,
             }));
-        var key = new ApiKey { Name = "bad", Provider = "openai", Address = provider.AddressOf("openai"), AllowsPrivateAddress = true };
+        var address = provider.AddressOf("openai");
+        var key = new ApiKey { Name = "bad", Provider = "openai", Address = address, AllowsPrivateAddress = true };
         await stage.Node.Client.OperateApiKeys(stage.GetKey(stage.Node)).CreateApiKeyAsync(new() { Key = key, Secret = "bad" });
         await WorkerDrills.OwnLimit.Inject(stage);
 
@@ -122,8 +124,9 @@ internal static class DrillsBenchmark
 
     private static ScriptedAnswer CreateCall(string name, object arguments)
     {
-        var call = new { id = "call1", type = "function", function = new { name, arguments = JsonSerializer.Serialize(arguments) } };
-        var choice = new { index = 0, finish_reason = "tool_calls", message = new { role = "assistant", tool_calls = new[] { call } } };
+        var function = new { name, arguments = JsonSerializer.Serialize(arguments) };
+        var message = new { role = "assistant", tool_calls = new[] { new { id = "call1", type = "function", function } } };
+        var choice = new { index = 0, finish_reason = "tool_calls", message };
         var usage = new { prompt_tokens = 100, completion_tokens = 10, total_tokens = 110 };
         return new ScriptedAnswer(JsonSerializer.Serialize(
             new { id = "c1", @object = "chat.completion", created = 1, model = "scripted", choices = new[] { choice }, usage }));

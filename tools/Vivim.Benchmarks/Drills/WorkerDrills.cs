@@ -16,7 +16,8 @@ internal static class WorkerDrills
 
     private const int FillerBytes = 250_000_000;
 
-    public static readonly Drill OwnLimit = new("backlog behind the operator's own limit", "the operator has set that limit", FloodGc)
+    public static readonly Drill OwnLimit = new(
+        "backlog behind the operator's own limit", "the operator has set that limit", FloodGc)
     {
         Prepare = stage =>
         {
@@ -32,7 +33,10 @@ internal static class WorkerDrills
             Prepare = stage => stage.BackOff("gc"),
         },
         new("worker throttled too hard for its load", "max-cpu-percent = 25 holds it back", FloodGc),
-        new("growing backlog of the feeds", "feedagg-local has failed", StallFeeds) { Prepare = stage => stage.BackOff("feedagg") },
+        new("growing backlog of the feeds", "feedagg-local has failed", StallFeeds)
+        {
+            Prepare = stage => stage.BackOff("feedagg"),
+        },
         OwnLimit,
         new("disk filling with unused pages", "databases hold unused space", WastePages) { Prepare = MountDisk },
         new("disk filling with another program's file", "MiB free.*du -sh", AddForeignFile) { Prepare = MountDisk },
@@ -75,7 +79,8 @@ internal static class WorkerDrills
         await Scrub("timed");
         var scrubMs = Math.Max(10, (await ReadMetrics()).ProcessingMs - before);
         for (var number = 0; number < 35; number++) await workers.SubmitTaskAsync(Gc, $"burst-{number}", "scrub");
-        stage.Repeat(TimeSpan.FromMilliseconds(2.5 * scrubMs), number => workers.SubmitTaskAsync(Gc, $"flood-{number}", "scrub"));
+        stage.Repeat(
+            TimeSpan.FromMilliseconds(2.5 * scrubMs), number => workers.SubmitTaskAsync(Gc, $"flood-{number}", "scrub"));
         return async () => (await ReadMetrics()).Waiting <= 20;
 
         Task Scrub(string id) => DrillStage.Await(

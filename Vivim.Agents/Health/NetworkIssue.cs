@@ -16,7 +16,7 @@ internal sealed record NetworkIssue(IssueKind Kind, string Description)
     /// <summary>The other operator, for which messages wait.</summary>
     public string Operator { get; init; } = "";
 
-    /// <summary>The validator, post or chain that an issue beyond the cluster is about.</summary>
+    /// <summary>What an issue beyond the cluster is about: a validator, "posts" or "chain".</summary>
     public string Topic { get; init; } = "";
 
     /// <summary>The name of the workers' sign that shows the problem, if any.</summary>

@@ -51,16 +51,17 @@ internal sealed class NetworkWatch(IChain chain, IValidatorKeys keys, OwnSightin
                 : issue);
         }
 
-        return issues;
+        // Several posts stand for one wave, so one issue tells of the best attested.
+        return [.. issues.DistinctBy(issue => issue.Id)];
     }
 
     private static bool IsSilence(Sighting sighting) => sighting.Kind == SightingKind.ValidatorSilent;
 
     private static string Name(Hash256 validator) => $"{Did.OfKey(new PublicKey(validator.Bytes))}";
 
-    private NetworkIssue DescribeWave(Hash256 post) => new(IssueKind.SpamWave, $"a wave of spam begins with post {post}")
+    private NetworkIssue DescribeWave(Hash256 post) => new(IssueKind.SpamWave, $"a wave of spam includes post {post}")
     {
-        Topic = $"{post}",
+        Topic = "posts",
         Advice = own.Waves.GetValueOrDefault(post) switch
         {
             null => $"your moderation agent has no proposal for it, or you have denied that. To judge it: vivim thread {post}",

@@ -19,12 +19,21 @@ internal sealed class OwnSightings(IChain chain, AgentStore store)
     private const long WaveLifetimeMs = TimeSpan.MillisecondsPerHour;
 
     /// <summary>Spammers must leave room in a report for the other kinds.</summary>
-    private const int MaxWaves = SightingReport.MaxSightings / 2;
+    private const int MaxWaves = 4;
+
+    /// <summary>A suspect post with fewer copies is no wave.</summary>
+    private const int MinPosts = 3;
+
+    /// <summary>
+    /// Texts reach operators in different orders, so their waves begin with different posts, and differ in a few.
+    /// The lowest ids are the same sample everywhere, and two of them tolerate such a difference.
+    /// </summary>
+    private const int PostsPerWave = 2;
 
     private SilenceCore? silence;
     private ulong readHeight;
 
-    /// <summary>The decision for each wave, by the wave's first post.</summary>
+    /// <summary>The decision for each wave, by each post that stands for it.</summary>
     public Dictionary<Hash256, Decision> Waves { get; private set; } = [];
 
     /// <summary>Reads the blocks and the moderation agent's proposals since the last look.</summary>
@@ -43,6 +52,12 @@ internal sealed class OwnSightings(IChain chain, AgentStore store)
         ];
     }
 
+    private static List<KeyValuePair<Hash256, Decision>> Sample(AgentTables tables, Decision wave)
+    {
+        List<Hash256> posts = [Hash256.FromHex(wave.Target), .. WaveLog.ListOthers(tables, wave)];
+        return posts.Count < MinPosts ? [] : [.. posts.Order().Take(PostsPerWave).Select(post => KeyValuePair.Create(post, wave))];
+    }
+
     /// <summary>A wave counts from its proposal on, unless a person finds it harmless.</summary>
     private Dictionary<Hash256, Decision> ReadWaves(AgentTables tables)
     {
@@ -51,10 +66,15 @@ internal sealed class OwnSightings(IChain chain, AgentStore store)
             from decision in tables.Decisions.ListProposed(ModerationTools.LabelPost, fromMs)
                 .Concat(Waves.Values.Select(known => tables.Decisions.Find(known.Id)).OfType<Decision>())
             where decision.CreatedMs >= fromMs && decision.State <= DecisionState.Done && decision.UndoneBy == 0
-            let earlier = WaveLog.ListEarlier(decision)
-            where earlier.Count > 0 && WaveLog.GetLabel(decision) == ModerationCore.Spam
+            where WaveLog.FindKind(decision) is not null && WaveLog.GetLabel(decision) == ModerationCore.Spam
             orderby decision.Id descending
-            select KeyValuePair.Create(earlier[0], decision);
-        return waves.DistinctBy(wave => wave.Key).Take(MaxWaves).ToDictionary();
+            select decision;
+        return waves.DistinctBy(wave => wave.Id)
+            .Select(wave => Sample(tables, wave))
+            .Where(sample => sample.Count > 0)
+            .Take(MaxWaves)
+            .SelectMany(sample => sample)
+            .DistinctBy(post => post.Key)
+            .ToDictionary();
     }
 }

@@ -13,7 +13,7 @@ internal enum SightingKind : byte
     /// <summary>Its subject is the validator's key.</summary>
     ValidatorSilent = 2,
 
-    /// <summary>Its subject is the id of the wave's first post.</summary>
+    /// <summary>Its subject is the id of one of the wave's posts.</summary>
     SpamWave = 3,
 }
 

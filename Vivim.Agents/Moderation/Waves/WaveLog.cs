@@ -75,16 +75,12 @@ internal static class WaveLog
     public static List<Hash256> ListOthers(AgentTables tables, Decision wave)
     {
         if (FindKind(wave) is null) return [];
+        var earlier =
+            JsonElement.Parse(wave.Call.Arguments).GetProperty(WithArgument).EnumerateArray().Select(id => $"{id}");
         var later = tables.Decisions.ListOnTarget(wave.Agent, DecisionCore.NameTarget(wave.Id))
-            .Select(joined => Hash256.FromHex(joined.Task.BoundArguments[ModerationTasks.PostArgument]));
-        return [.. ListEarlier(wave).Union(later)];
+            .Select(joined => joined.Task.BoundArguments[ModerationTasks.PostArgument]);
+        return [.. earlier.Union(later).Select(id => Hash256.FromHex(id))];
     }
-
-    /// <summary>Lists the posts that a wave had before its proposal, oldest first. Any other decision has none.</summary>
-    public static List<Hash256> ListEarlier(Decision wave) => FindKind(wave) is null
-        ? []
-        : [.. JsonElement.Parse(wave.Call.Arguments).GetProperty(WithArgument).EnumerateArray()
-            .Select(id => Hash256.FromHex($"{id}"))];
 
     /// <summary>Finds the wave that a running call covers. That takes a person's approval.</summary>
     /// <param name="key">The call's idempotency key.</param>

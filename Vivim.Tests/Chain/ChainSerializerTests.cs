@@ -84,6 +84,7 @@ public sealed class ChainSerializerTests : SerializerTests
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
         typeof(BranchSettings), typeof(BranchBlock), typeof(BranchView), typeof(BranchChoices), typeof(FinalityConflict),
         typeof(Vivim.Actors.Residents.CountedTotal), typeof(Vivim.Actors.Sharding.EntityFault),
+        typeof(Vivim.Chain.Consensus.ValidatorPosition),
     ];
 
     [Fact]

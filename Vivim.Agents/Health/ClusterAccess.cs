@@ -26,13 +26,17 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     /// <inheritdoc cref="Actors.MemberVersions.AreMixed"/>
     public required Func<bool> IsUpgrading { private get; init; }
 
-    /// <summary>Reads all nodes and workers at once. Silence is a reading too.</summary>
+    /// <summary>
+    /// Reads all nodes, and then their workers. Silence is a reading too. The workers of a node that is still starting are
+    /// left alone, because a question would place a stand-in for each on another node until the next rebalancing.
+    /// </summary>
     public async Task<ClusterMetrics> CollectMetrics(CancellationToken cancellation)
     {
-        var ids = await ListWorkers(cancellation);
-        var nodeReadings = Task.WhenAll(nodes.Expected().Select(node => ReadNode(node.Name, node.IsUp, cancellation)));
-        var workerReadings = Task.WhenAll(ids.Select(id => ReadWorker(id, cancellation)));
-        return new ClusterMetrics(await nodeReadings, await workerReadings);
+        var readings = await Task.WhenAll(nodes.Expected().Select(node => ReadNode(node.Name, node.IsUp, cancellation)));
+        var hosts = readings.Where(node => node.Metrics is { IsStarting: false }).Select(node => node.Name).ToHashSet();
+        var registry = workers.Value.Registry;
+        var ids = (await ListWorkers(cancellation)).Where(id => registry.HostOf(id) is not { } host || hosts.Contains(host));
+        return new ClusterMetrics(readings, await Task.WhenAll(ids.Select(id => ReadWorker(id, cancellation))));
     }
 
     /// <inheritdoc cref="NodeWorkers.Ids"/>

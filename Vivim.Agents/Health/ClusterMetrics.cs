@@ -23,6 +23,9 @@ internal sealed record NodeReading(string Name, bool IsUp, NodeMetrics? Metrics)
 /// <summary>What a node measures of itself. It crosses the bus as JSON, so its names must stay.</summary>
 internal sealed record NodeMetrics
 {
+    /// <summary>Whether the node hosts no workers yet.</summary>
+    public bool IsStarting { get; init; }
+
     public ulong Height { get; init; }
 
     /// <summary>The greatest height that the node has heard of.</summary>

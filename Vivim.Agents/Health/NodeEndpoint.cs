@@ -99,6 +99,7 @@ internal sealed class NodeEndpoint(
         var minIntervalMs = LongGapIntervals * (chain.Genesis.Work?.IntervalMs ?? 0);
         return new NodeMetrics
         {
+            IsStarting = Workers.Find() is null,
             Height = status.Newest,
             NetworkHeight = status.Sync?.NetworkHeight ?? status.Newest,
             BlockAge = TimeSpan.FromMilliseconds(nowMs - newestMs),

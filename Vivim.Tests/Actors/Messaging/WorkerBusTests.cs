@@ -66,8 +66,9 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
     public async Task A_worker_that_ends_before_it_answers_is_told_of_at_once()
     {
         var begun = new TaskCompletionSource();
-        var worker = cluster.Buses[1].Respond("slow-1", "slow", async (_, cancellationToken) =>
+        var worker = cluster.Buses[1].Respond("slow-1", "slow", async (message, cancellationToken) =>
         {
+            if (IsForAll(message)) return default;
             begun.TrySetResult();
             await Task.Delay(Timeout.Infinite, cancellationToken);
             return default;
@@ -146,8 +147,9 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
     public async Task A_request_to_a_full_inbox_is_refused_and_one_of_another_priority_is_not()
     {
         var (begun, open) = (new TaskCompletionSource(), new TaskCompletionSource());
-        using var worker = cluster.Buses[1].Respond("full-1", "full", async (_, _) =>
+        using var worker = cluster.Buses[1].Respond("full-1", "full", async (message, _) =>
         {
+            if (IsForAll(message)) return default;
             begun.TrySetResult();
             await open.Task;
             return default;
@@ -172,6 +174,9 @@ public sealed class WorkerBusTests(BusCluster cluster) : IClassFixture<BusCluste
 
     private static WorkerMessage Message(string from, string to) =>
         new(Guid.NewGuid().ToString("n"), from, to, "test", default, MessagePriority.Normal, TimeToLive, null, DateTimeOffset.UtcNow);
+
+    /// <summary>The tests share a cluster, so an earlier test's broadcast may still arrive.</summary>
+    private static bool IsForAll(WorkerMessage message) => message.To == "*";
 
     private static Task<ReadOnlyMemory<byte>> Nothing(Action act)
     {

@@ -57,7 +57,9 @@ test("an edit adds and removes a mention, and a quote stays one while an empty o
   });
 
   await test.step("a quote without a comment is a repost, once", async () => {
-    const original = findPost(reader, "only words for");
+    // The buttons are disabled while an edit is verified, so a click that meets its arrival would be lost.
+    const original = findPost(reader, "only words for nobody");
+    await expectVerified(original);
     await findButton(original, "Quote").click();
     await findButton(reader.getByRole("dialog"), "Post").click();
     await expect(findButton(original, "Repost 1")).toHaveAttribute("aria-pressed", "true");

@@ -50,7 +50,7 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
         {
             // The start may be stored although its commit fails.
             if (await runtime.Store.Write(tables => attempt = TryStart(tables, id)) is not { } started) return null;
-            outcome = await new ToolAttempt(runtime, Agent, started).Run();
+            outcome = await new ToolAttempt(runtime, Agent, started, undo => KeepUndo(started, undo)).Run();
             return await runtime.Store.Write(tables => Finish(tables, started, outcome));
         }
         catch (DbException) when (attempt is { } open)
@@ -58,6 +58,29 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
             // This node knows what has happened, so no person needs to find that out.
             runtime.UnloggedOutcomes[Agent.Name] = tables => IsUnsettled(tables, open) ? Finish(tables, open, outcome) : null;
             throw;
+        }
+    }
+
+    /// <summary>
+    /// After a crash in the trial, the act runs again and finds its own change in place. Only the first attempt's undo
+    /// leads back to the former state, so it is stored before the trial.
+    /// </summary>
+    private async Task KeepUndo(Decision started, ToolCall undo)
+    {
+        try
+        {
+            await runtime.Store.Write(tables =>
+            {
+                var decision = tables.Decisions.Require(started.Id);
+                if (decision.Undo is not null || !IsUnsettled(tables, started)) return;
+                decision.Undo = undo;
+                tables.Decisions.Save(decision, detail: "its trial begins");
+            });
+        }
+        catch (DbException outage)
+        {
+            // The trial goes on, and its outcome carries the undo too.
+            runtime.Log.LogWarning("the undo of decision {Id} is not stored yet: {Cause}", started.Id, outage.Message);
         }
     }
 

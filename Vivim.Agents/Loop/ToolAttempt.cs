@@ -28,7 +28,9 @@ internal enum AttemptEnd
 internal sealed record AttemptOutcome(AttemptEnd End, string Note, string Result = "", ToolCall? Undo = null);
 
 /// <summary>Runs a started decision's tool once, and verifies the result.</summary>
-internal sealed class ToolAttempt(AgentRuntime runtime, AgentProfile agent, Decision decision)
+/// <param name="keepUndo">Stores the undo of an act whose trial begins.</param>
+internal sealed class ToolAttempt(
+    AgentRuntime runtime, AgentProfile agent, Decision decision, Func<ToolCall, Task> keepUndo)
 {
     private static readonly TimeSpan VerifyInterval = TimeSpan.FromMilliseconds(200);
 
@@ -47,6 +49,7 @@ internal sealed class ToolAttempt(AgentRuntime runtime, AgentProfile agent, Deci
             var result = await agent.Run(decision.Call, decision.Digest, () => Begin(cancellation), cancellation);
             var answer = tool is { Undo: null, Verify: null } ? default : JsonElement.Parse(result);
             var undo = tool.Undo?.Invoke(arguments, answer);
+            if (undo is not null && tool.VerifyTimeout is not null) await keepUndo(undo);
             return await Verify(tool, arguments, answer, cancellation) with { Result = result, Undo = undo };
         }
         catch (Exception e)

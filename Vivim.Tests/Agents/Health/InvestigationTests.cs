@@ -12,6 +12,8 @@ using Vivim.Actors.Workers;
 using Vivim.Client;
 using Vivim.Gateway;
 using Vivim.Gateway.Init;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Tokens;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 
@@ -101,6 +103,40 @@ public sealed class InvestigationTests : IAsyncLifetime
         Assert.StartsWith("VIVIM incident 1 is open", $"{news.First()["text"]}");
         Assert.Equal("It is stuck.", $"{news.Last()["incident"]!["analysis"]!["cause"]}");
         await node.Agents.AssertAuditPasses();
+
+        // The evidence quotes the log, which an admitted browser may not read.
+        var browser = node.CreateKey();
+        await node.Client.OperateAdmissions(node.Gateway.OperatorKey)
+            .AdmitAsync(AdmissionCode.Of(Did.OfKey(browser.PublicKey)), [V1.OperatorRight.View], TimeSpan.FromHours(1));
+        var viewer = node.Client.OperateAgents(browser);
+        var analysis = new V1.IncidentAnalysis(incident.Analysis);
+        analysis.Evidence.Clear();
+        Assert.Equal(analysis, (await viewer.GetIncidentAsync(new() { Id = 1 })).Analysis);
+        Assert.Equal(analysis, (await viewer.ListIncidentsAsync(new())).Incidents.Single(one => one.Id == 1).Analysis);
+    }
+
+    [Fact]
+    public async Task An_act_on_trial_has_its_undo_stored_and_is_rolled_back_after_an_interruption()
+    {
+        await node.DisposeAsync();
+        node = await Start(("network-health.trial-period", "5m"));
+        world.Script.Enqueue(Retune(Victim, Figure));
+        await BlockGc();
+        await node.StartAgentAsync(Name);
+
+        var onTrial = await Eventually.ValueAsync(
+            () => node.AwaitDecisionAsync("investigate/1", V1.DecisionState.Started),
+            decision => decision.Undo is not null,
+            decision => $"no undo is stored: {decision}");
+        Assert.Equal(5u, (await Workers.ShowAsync(Victim)).Config.MaxCpuPercent);
+
+        await node.DisposeAsync();
+        node = await Start();
+
+        var rollback = await node.AwaitDecisionAsync($"undo/{onTrial.Id}", V1.DecisionState.Done);
+        Assert.Equal(onTrial.Undo, rollback.Call);
+        Assert.Equal(100u, (await Workers.ShowAsync(Victim)).Config.MaxCpuPercent);
+        await node.Agents.AssertAuditPasses();
     }
 
     [Fact]
@@ -135,12 +171,12 @@ public sealed class InvestigationTests : IAsyncLifetime
             folder,
             new Wing(new HangingPart(stuck.Task), _ => { }),
             [
+                .. settings,
                 ("network-health.grace-period", "500ms"),
                 ("network-health.trial-period", "1s"),
                 ("network-health.webhook", $"{receiver.Urls.Single()}/hook"),
                 ($"agents.{Name}.interval", "200ms"),
                 ($"agents.{Name}.level", "fully-autonomous"),
-                .. settings,
             ]);
         var workers = started.Client.OperateWorkers(started.Gateway.OperatorKey);
         await Eventually.Async(async () => (await workers.ListAsync()).Workers.All(one => one.State is V1.WorkerState.Running or V1.WorkerState.Stopped));

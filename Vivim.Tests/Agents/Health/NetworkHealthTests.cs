@@ -86,6 +86,18 @@ public sealed class NetworkHealthTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_question_is_withdrawn_once_its_problem_has_ended()
+    {
+        var lift = await ProvokeBan();
+        await client.OperatePeers(gateway.OperatorKey).UnbanAsync(peer.Id);
+
+        var withdrawn = await AwaitDecision("lift_ban", V1.DecisionState.Expired);
+
+        Assert.Equal(lift.Id, withdrawn.Id);
+        Assert.Equal("its problem has ended", withdrawn.Note);
+    }
+
+    [Fact]
     public async Task A_lifted_ban_is_restored_if_the_link_stays_down()
     {
         var lift = await ProvokeBan();

@@ -43,6 +43,7 @@ test("a warning folds a post, survives a reload and an edit, and passes to a rep
   await findButton(page, "Save").click();
   await expect(post).toContainText("edited");
   await expect(post).not.toContainText("Eight legs");
+  await expectVerified(post);
   await findButton(post, "Reply").click();
   await expect(warning).toHaveValue("Spiders, large");
   await expect(findButton(page.getByRole("dialog"), "Reply")).toBeDisabled();

@@ -30,8 +30,14 @@ public sealed class WaveArchiveTests : IDisposable
     [Fact]
     public async Task An_override_of_a_deleted_wave_fails_and_lifts_no_part_of_it()
     {
+        // With so short a retention from the start, the wave could be deleted before its approval.
+        Decision wave;
+        await using (var keeping = await StartAsync())
+        {
+            wave = await HideWaveAsync(keeping);
+        }
+
         await using var node = await StartAsync(("decision-log.keep", "1s"));
-        var wave = await HideWaveAsync(node);
         await AgeLogAsync(node, report => report.DeletedThrough);
 
         var overridden = await node.Agents.OverrideDecisionAsync(new() { Id = wave.Id, Reason = "the bank's own" });

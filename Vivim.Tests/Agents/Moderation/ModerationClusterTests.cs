@@ -17,23 +17,23 @@ public sealed class ModerationClusterTests(PreparedNetwork prepared) : IClassFix
         Need.Postgres();
         using NodeFiles firstFiles = new(), secondFiles = new();
         var seed = FreePort.Next();
-        var joining = $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\"";
-        await using var first = await NodeProcess.StartAsync(prepared.Node(firstFiles, "node1", seed));
+        const string Terms = "moderation.terms = \"free money\"";
+        var joining = $"{Terms}, cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\"";
+        await using var first = await NodeProcess.StartAsync(prepared.Node(firstFiles, "node1", seed, more: Terms));
         await using var second = await NodeProcess.StartAsync(
             prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
         using var operatorKey = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
         using var key = SigningKey.Generate();
         var author = second.Client.As(key);
         await author.RegisterAsync();
-        var post =
-            await CommunityNode.PostAsync(author, string.Concat(Enumerable.Repeat("buy now https://shop.example ", 9)));
+        var post = await CommunityNode.PostAsync(author, "get free money here");
         await AwaitEverywhereAsync(isShown: true);
 
         var agent = await first.Client.OperateAgents(operatorKey).StartAgentAsync(new() { Name = "moderation" });
         await AwaitEverywhereAsync(isShown: false);
 
         await author.EditAsync(post, new Draft("sorry"));
-        await author.AppealAsync(post, Did.Parse(agent.Did), "spam", "edited");
+        await author.AppealAsync(post, Did.Parse(agent.Did), "prohibited", "edited");
         await AwaitEverywhereAsync(isShown: true);
 
         Task AwaitEverywhereAsync(bool isShown) => Task.WhenAll(new[] { first, second }.Select(node =>

@@ -40,15 +40,23 @@ test("a person sees their labels, appeals one, and chooses what is listed @soak"
 
 test("the author reads a post that a label hides @soak", async ({ join, node }) => {
   const page = await join("Milo Grant");
-  await node.cli("agents", "start", "moderation", "--key", "data/keys/operator.key");
+  const agents = (...args: string[]) => node.cli("agents", ...args, "--key", "data/keys/operator.key");
+  await agents("start", "moderation");
   await findButton(page, "New post").click();
   await submitText(page, `buy now buy now ${"https://shop.example ".repeat(9)}`);
+  const awaiting = "DECISION_STATE_AWAITING_APPROVAL";
+  await expect.poll(() => agents("log", "moderation", "--json")).toContain(awaiting);
+  const log: { entries: { decision?: { id: string; state: string } }[] } = JSON.parse(
+    await agents("log", "moderation", "--json"),
+  );
+  const proposal = log.entries.find(({ decision }) => decision?.state === awaiting);
+  await agents("approve", `${proposal?.decision?.id}`);
   await expect(async () => {
     await page.goto("/notifications/labels");
     await expect(findRow(page, "labeled spam")).toContainText("buy now buy now", { timeout: 3_000 });
   }).toPass({ timeout: 60_000 });
   await inspect(page, "hidden");
-  await node.cli("agents", "stop", "moderation", "--key", "data/keys/operator.key");
+  await agents("stop", "moderation");
 });
 
 test("tokens go to a person once, also if the node's answer is lost @soak", async ({ join, node, openBrowser }) => {

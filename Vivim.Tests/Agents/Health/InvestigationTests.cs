@@ -94,6 +94,8 @@ public sealed class InvestigationTests : IAsyncLifetime
         Assert.Contains("no figure above its limit", (await node.AwaitDecisionAsync("again", V1.DecisionState.Refused)).Note);
         Assert.Contains("depend on this worker", (await node.AwaitDecisionAsync("again", V1.DecisionState.AwaitingApproval)).Note);
 
+        // The webhook has refused the first delivery, and the retry tells the incident's state at that time.
+        await Eventually.Async(() => Task.FromResult(!news.IsEmpty));
         stuck.SetResult("done");
         await Eventually.Async(() => Task.FromResult(news.Any(one => $"{one["text"]}".Contains("has ended", StringComparison.Ordinal))));
         var incident = await node.Agents.GetIncidentAsync(new() { Id = 1 });

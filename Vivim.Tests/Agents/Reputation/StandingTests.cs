@@ -70,15 +70,20 @@ public sealed class StandingTests : IDisposable
         await AwaitStandingAsync(
             node, ann.Did, found => found is { Basis: TrustBasis.Invited, IsTrusted: true, Points: 50 });
 
-        await labeler.LabelAsync(post, "spam", "an advertisement");
+        var offer = await CommunityNode.PostAsync(ann, "cheap pills");
+        await labeler.LabelAsync(offer, "spam", "an advertisement");
         var cited = (await node.Client.OperateReputation(node.Gateway.OperatorKey).GetAsync(ann.Did)).Standing;
         Assert.Equal((25, false), (cited.Points, cited.IsTrusted));
         Assert.Equal(
-            new() { Post = $"{post}", Labeler = $"{labeler.Did}", Value = "spam", Reason = "an advertisement" },
+            new() { Post = $"{offer}", Labeler = $"{labeler.Did}", Value = "spam", Reason = "an advertisement" },
             Assert.Single(cited.Labels));
 
-        await labeler.UnlabelAsync(post, "spam");
+        await labeler.UnlabelAsync(offer, "spam");
         await AwaitStandingAsync(node, ann.Did, found => found is { UpheldLabels: 0, IsTrusted: true });
+
+        // A reply to a labeled post endorses nobody, so the invitation's points go too.
+        await labeler.LabelAsync(post, "spam", "an advertisement");
+        await AwaitStandingAsync(node, ann.Did, found => found is { Basis: TrustBasis.Unspecified, Points: -25 });
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
@@ -71,7 +72,7 @@ public sealed class ChainWorkerTests : ActorTests
         Assert.Equal(
             "40 transactions pending at height 0; 40 of 1000 places taken, 0 by parked ones",
             (await pool.Ask<EntityStatus>(new CheckEntity($"{partition}"), Patience)).Message);
-        Assert.Matches("^[0-9]+ transactions pending at height 0; ", (await Report(worker)).Health.Message);
+        await AwaitHealth(worker, "^[0-9]+ transactions pending at height 0; ");
     }
 
     [Fact]
@@ -103,8 +104,8 @@ public sealed class ChainWorkerTests : ActorTests
         await Eventually.Async(async () => await Ledger.Read(ledger => ledger.Tip.Height) > height + 1);
         var lives = await Task.WhenAll(entities.Select(entity => Life(RegionOf(entity.Region), entity.Entity)));
         Assert.Empty(lives.Intersect(former));
-        Assert.Matches("^did:key:z6Mk[^:]+: height [0-9]+, round [0-9]+, ", (await Report("validator-1")).Health.Message);
-        Assert.Matches("^proposed height [0-9]+, round 0, with 0 transactions$", (await Report("block-maker-1")).Health.Message);
+        await AwaitHealth("validator-1", "^did:key:z6Mk[^:]+: height [0-9]+, round [0-9]+, ");
+        await AwaitHealth("block-maker-1", "^proposed height [0-9]+, round 0, with 0 transactions$");
     }
 
     [Fact]
@@ -292,6 +293,12 @@ public sealed class ChainWorkerTests : ActorTests
             }
         }
     }
+
+    /// <summary>A report shows the latest probe, which may be older than what the test has seen.</summary>
+    private Task<WorkerReport> AwaitHealth(string worker, string pattern) => Eventually.ValueAsync(
+        () => Report(worker),
+        report => Regex.IsMatch(report.Health.Message, pattern, RegexOptions.None, Patience),
+        report => report.Health.Message);
 
     private Task Running(string worker) => Eventually.Async(async () => (await Report(worker)).State == WorkerState.Running);
 }

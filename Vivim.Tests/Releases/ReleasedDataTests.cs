@@ -11,12 +11,32 @@ namespace Vivim.Tests.Releases;
 [SoakTest(SoakPart.Releases)]
 public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    public static TheoryData<string> Versions { get; } =
-        [.. Directory.GetDirectories(Repository.PathOfFixture("releases"), "?.*").Select(path => Path.GetFileName(path))];
+    private static readonly string[] OldestFirst =
+    [
+        .. Directory.GetDirectories(Repository.PathOfFixture("releases"), "?.*")
+            .Select(path => Path.GetFileName(path))
+            .OrderBy(version => Version.Parse(version.TrimEnd('a', 'b', 'c')))
+            .ThenBy(version => version, StringComparer.Ordinal),
+    ];
+
+    public static TheoryData<string> Versions { get; } = [.. OldestFirst];
+
+    /// <summary>The first release's data passes through every migration, and the latest is what most users have.</summary>
+    public static TheoryData<string> FirstAndLatest { get; } = [OldestFirst[0], OldestFirst[^1]];
+
+    public static TheoryData<string> VersionsBetween { get; } = [.. OldestFirst[1..^1]];
+
+    [Theory]
+    [MemberData(nameof(VersionsBetween))]
+    public async Task The_releases_between_open_and_restore_whole(string version)
+    {
+        await A_data_folder_and_its_devices_open_whole(version);
+        await A_backup_restores_whole(version);
+    }
 
     [Theory]
     [SystemTest(SystemPart.Release)]
-    [MemberData(nameof(Versions))]
+    [MemberData(nameof(FirstAndLatest))]
     public async Task A_data_folder_and_its_devices_open_whole(string version)
     {
         using var fixture = new ReleaseFixture(version, "node");
@@ -35,9 +55,7 @@ public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<
 
     [Fact]
     [SystemTest(SystemPart.Release)]
-    public Task The_latest_releases_killed_cluster_opens_whole() =>
-        A_killed_clusters_dump_opens_whole(
-            Versions.Select(row => row.Data).MaxBy(version => Version.Parse(version.TrimEnd('a', 'b', 'c')))!);
+    public Task The_latest_releases_killed_cluster_opens_whole() => A_killed_clusters_dump_opens_whole(OldestFirst[^1]);
 
     [Theory]
     [MemberData(nameof(Versions))]
@@ -65,7 +83,7 @@ public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<
 
     [Theory]
     [SystemTest(SystemPart.Release)]
-    [MemberData(nameof(Versions))]
+    [MemberData(nameof(FirstAndLatest))]
     public async Task A_backup_restores_whole(string version)
     {
         using var fixture = new ReleaseFixture(version, "node");

@@ -4,7 +4,7 @@ using System.Globalization;
 namespace Vivim.Tests.Gateway.Health;
 
 /// <summary>The subcommand that a container engine asks whether a node is ready.</summary>
-[SystemTest(SystemPart.Node)]
+[SoakTest(SoakPart.Nodes)]
 public sealed class HealthCheckTests
 {
     [Fact]

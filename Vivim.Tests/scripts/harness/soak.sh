@@ -53,6 +53,7 @@ soak_engines() {
 soak_sdk() {
   install_debian postgresql
   install_web || return
+  suite "the client library's message tests on SQLite" 5 run_sdk_npm run test:sqlite
   suite "both libraries over crashes and clusters" 20 run_playwright sdk.spec --grep @soak
 }
 

@@ -58,7 +58,6 @@ system_clients() {
 system_sdk() {
   step "the client library builds, and keeps its API" 5 run_sdk_npm run check
   suite "the client library's unit tests" 5 run_sdk_npm test
-  suite "the client library's message tests on SQLite" 5 run_sdk_npm run test:sqlite
   suite "both libraries, installed from their packages" 15 run_playwright sdk.spec --grep-invert @soak
 }
 

@@ -30,7 +30,7 @@ async function reloadAndFind(page: Page, text: string): Promise<boolean> {
   return isStored;
 }
 
-test("texts and photos arrive once and in order, whenever the network or the page goes", async ({ join }) => {
+test("texts and photos arrive once and in order, whenever the network or the page goes @soak", async ({ join }) => {
   const [ann, ben] = await Promise.all([join("Ann Outbox", { serviceWorkers: "allow" }), join("Ben Outbox")]);
   await startChat(ann, ben);
   await ann.evaluate(() => navigator.serviceWorker.ready);

@@ -60,6 +60,7 @@ type Props = { target: ComposeTarget; onClose: () => void };
 export default function ComposeDialog({ target, onClose }: Props): ReactNode {
   const key = getDraftKey(target);
   if (target.kind === "edit") return <EditDialog key={key} opened={target.post} onClose={onClose} />;
+  if (target.kind === "quote") return <QuoteDialog key={key} opened={target.post} onClose={onClose} />;
   return <DraftDialog key={key} target={target} onClose={onClose} />;
 }
 
@@ -69,6 +70,12 @@ function EditDialog({ opened, onClose }: { opened: FeedPost; onClose: () => void
   const [post, setPost] = useState(opened);
   if (latest && latest.edits > post.edits && !latest.missing && !latest.isDeleted) setPost(latest);
   return <DraftDialog target={{ kind: "edit", post }} onClose={onClose} />;
+}
+
+/** Follows the post, since only the post tells of the user's repost once that has left the outbox. */
+function QuoteDialog({ opened, onClose }: { opened: FeedPost; onClose: () => void }): ReactNode {
+  const { data: latest } = usePost(opened.id);
+  return <DraftDialog target={{ kind: "quote", post: latest ?? opened }} onClose={onClose} />;
 }
 
 function DraftDialog({ target, onClose }: Props): ReactNode {

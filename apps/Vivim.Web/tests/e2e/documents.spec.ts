@@ -60,11 +60,19 @@ test("an edit adds and removes a mention, and a quote stays one while an empty o
     // The buttons are disabled while an edit is verified, so a click that meets its arrival would be lost.
     const original = findPost(reader, "only words for nobody");
     await expectVerified(original);
+    const release = Promise.withResolvers<void>();
+    await reader.route("**/Submit", (route) => release.promise.then(() => route.continue()));
     await findButton(original, "Quote").click();
     await findButton(reader.getByRole("dialog"), "Post").click();
     await expect(findButton(original, "Repost 1")).toHaveAttribute("aria-pressed", "true");
     await findButton(original, "Quote").click();
     await expect(reader.getByRole("dialog")).toContainText("You have reposted this");
+    // The open composer must still know of the repost when that has left the outbox.
+    release.resolve();
+    const outbox = await reader.context().newPage();
+    await outbox.goto("/outbox");
+    await expect(outbox.getByText("Everything is sent")).toBeVisible();
+    await outbox.close();
     await expect(findButton(reader.getByRole("dialog"), "Post")).toBeDisabled();
     await submitText(reader, "A comment");
     await expect(findButton(original, "Quote 1")).toBeVisible();

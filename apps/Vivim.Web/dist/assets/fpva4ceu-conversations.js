@@ -1,1 +1,0 @@
-import{t}from"./fbksl8cr-coalesce.js";import{d as e}from"./f7j83808-history.js";import{n}from"./km23erg4-device.js";var r=t(()=>e(n()));export{r as t};

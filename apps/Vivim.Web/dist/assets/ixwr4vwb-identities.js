@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{wn as e}from"./jghfyl7v-libraries.js";import{t}from"./cdhy7n9o-identity_pb.js";import{Ii as r}from"./en3wqfym-index.js";var i=n({identities:()=>a}),a=e(t,r);export{i as n,a as t};

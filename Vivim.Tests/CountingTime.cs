@@ -12,9 +12,20 @@ internal sealed class CountingTime : FakeTimeProvider
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        var timer = new CountedTimer(this, base.CreateTimer(callback, state, dueTime, period));
+        long? lastFired = null;
+        var timer = new CountedTimer(this, base.CreateTimer(Fire, state, dueTime, period));
         timers[timer] = true;
         return timer;
+
+        // The base class fires a periodic timer for each period that a step passes, and a real timer fires once.
+        // A loop would see any number of those ticks, and could take a peer for dead before its answer has arrived.
+        void Fire(object? argument)
+        {
+            var now = GetTimestamp();
+            if (period > TimeSpan.Zero && lastFired == now) return;
+            lastFired = now;
+            callback(argument);
+        }
     }
 
     private sealed class CountedTimer(CountingTime time, ITimer timer) : ITimer

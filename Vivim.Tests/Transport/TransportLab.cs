@@ -66,9 +66,13 @@ internal class TransportLab : IAsyncDisposable
     {
         var (certificate, key) = Pki.Issue($"peer-{++certificates}", TimeSpan.FromDays(1), CertifiedHost ?? Host);
         var settings = await Equip(new TransportSettings { Tls = new TlsFiles(certificate, key, Pki.Authority) }, links);
-        var clock = new FakeTimeProvider();
+        var clock = new CountingTime();
         var peer = new TestPeer(change(settings), Roomy, clock);
         clocks[peer] = clock;
+
+        // A loop sets its timer on another thread, and would miss the time that a test lets pass before.
+        var ticking = peer.Transport.Upkeep.Concat(peer.Transport.RoutingLoops).Count(loop => loop.Interval is not null);
+        await Eventually.Async(() => Task.FromResult(clock.Timers >= ticking));
         await peer.Transport.Listen(links.Select(link => Multiaddr.Parse(GetListenAddress(link, peer))), []);
         peer.Addresses = [.. peer.Transport.Addresses.Select(GetPublicAddress)];
         return peer;

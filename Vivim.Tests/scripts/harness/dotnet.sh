@@ -64,6 +64,8 @@ run_vstest() {
     --results-directory "$log_folder" --blame-hang-timeout "$hang_timeout" --blame-hang-dump-type none \
     -- RunConfiguration.TreatNoTestsAsError=true RunConfiguration.ForwardStandardOutput=false "${@:3}"
   status=$?
+  # The runner names a test that hangs or ends the process only in its own output.
+  sed -n '/^The test running when the crash occurred/,/^ *$/s/^Vivim\..*/FAILED: &: it did not end/p' "$step_log"
   awk -f Vivim.Tests/scripts/harness/xunit-summary.awk "$log_folder/$1"
   return $status
 }

@@ -55,6 +55,8 @@ const LOOPBACK: Site = { host: "127.0.0.1", prefix: [], variables: {} };
 export class TestNode {
   /** The working folder of the node and of the CLI. */
   readonly folder = mkdtempSync(join(tmpdir(), "vivim-web-"));
+  /** What else writes to the folder, and so must end before the folder is deleted. */
+  readonly tenants = new AsyncDisposableStack();
   /** What the node has printed since it last started. */
   log = "";
   /** What the node and the commands run. */
@@ -171,6 +173,7 @@ export class TestNode {
 
   /** Ends the node and deletes its files. */
   async dispose(): Promise<void> {
+    await this.tenants.disposeAsync();
     await this.stop();
     rmSync(this.folder, { recursive: true, force: true });
   }

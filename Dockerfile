@@ -14,6 +14,7 @@ COPY libraries/Vivim.Sync/Vivim.Sync.csproj libraries/Vivim.Sync/
 COPY libraries/Vivim.Devices/Vivim.Devices.csproj libraries/Vivim.Devices/
 COPY libraries/Vivim.Ledger/Vivim.Ledger.csproj libraries/Vivim.Ledger/
 COPY libraries/Vivim.Storage/Vivim.Storage.csproj libraries/Vivim.Storage/
+COPY libraries/Vivim.Extensions/Vivim.Extensions.csproj libraries/Vivim.Extensions/
 COPY Vivim.Actors/Vivim.Actors.csproj Vivim.Actors/
 COPY Vivim.Transport/Vivim.Transport.csproj Vivim.Transport/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/

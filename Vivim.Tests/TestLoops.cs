@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 
 namespace Vivim.Tests;
 

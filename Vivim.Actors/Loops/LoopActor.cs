@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Loops;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Loops;
 

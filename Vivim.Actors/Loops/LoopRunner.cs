@@ -5,6 +5,7 @@ using Akka.Actor;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Actors.Loops;
@@ -12,7 +13,7 @@ namespace Vivim.Actors.Loops;
 /// <summary>Runs one <see cref="Loop"/> until it is stopped: its pauses, limits, retries and forks.</summary>
 /// <param name="escalate">Hands a fault to the owner, and cancels <paramref name="stop"/>.</param>
 internal sealed class LoopRunner(
-    Loop loop, LoopHost host, ActivityMeter meter, Action<Exception> escalate, CancellationToken stop)
+    Loop loop, LoopHost host, ActivityMeter meter, Action<Exception> escalate, CancellationToken stop) : ILoopRunner
 {
     /// <summary>The pauses after failed steps, for all loops. They stay short, so that work resumes soon.</summary>
     private static readonly RetryPolicy Retry =
@@ -33,8 +34,6 @@ internal sealed class LoopRunner(
     private long? workBegun;
     private bool hasIdled;
 
-    public ActivityMeter Meter => meter;
-
     private string FaultsName => $"{loop.Name}-restarts";
 
     /// <summary>Completes when the last step and all forks have ended. It never throws.</summary>
@@ -54,7 +53,6 @@ internal sealed class LoopRunner(
         await Task.WhenAll(forks.Values);
     }
 
-    /// <inheritdoc cref="LoopStep.Idle"/>
     public async Task Idle(Task wait)
     {
         EndWork();
@@ -65,14 +63,12 @@ internal sealed class LoopRunner(
         await BeginWork();
     }
 
-    /// <inheritdoc cref="LoopStep.Yield"/>
     public Task Yield()
     {
         EndWork();
         return BeginWork();
     }
 
-    /// <inheritdoc cref="LoopStep.Fork"/>
     public void Fork(object key, Func<CancellationToken, Task> work)
     {
         if (forks.GetValueOrDefault(key) is { IsCompleted: false }) return;
@@ -86,6 +82,8 @@ internal sealed class LoopRunner(
             return true;
         }
     }
+
+    public void ReportBacklog(long items) => meter.Backlog = items;
 
     private static bool IsOutage(Exception failure) => failure
         is DbException or IOException or SocketException or UnauthorizedAccessException

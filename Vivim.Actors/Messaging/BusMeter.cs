@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Messaging;
 

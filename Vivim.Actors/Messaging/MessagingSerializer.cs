@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Messaging;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Messaging;
 

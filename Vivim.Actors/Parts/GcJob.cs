@@ -1,4 +1,4 @@
-using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Parts;
 

@@ -9,6 +9,7 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Storage.Backups;
 

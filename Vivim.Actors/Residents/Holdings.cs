@@ -1,5 +1,5 @@
-using Vivim.Actors.Loops;
 using Vivim.Actors.Stores;
+using Vivim.Extensions;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Actors.Residents;

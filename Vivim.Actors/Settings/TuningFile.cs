@@ -2,6 +2,7 @@ using System.Text.Json;
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Protocol;
 
 namespace Vivim.Actors.Settings;

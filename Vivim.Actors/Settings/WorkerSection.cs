@@ -1,5 +1,6 @@
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Settings;
 

@@ -1,3 +1,4 @@
+using Vivim.Extensions;
 using Vivim.Protocol;
 
 namespace Vivim.Actors.Tasks;

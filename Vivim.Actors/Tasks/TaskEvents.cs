@@ -1,3 +1,4 @@
+using Vivim.Extensions;
 using Vivim.Protocol.Governance;
 
 namespace Vivim.Actors.Tasks;

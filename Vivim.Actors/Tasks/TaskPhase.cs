@@ -1,3 +1,5 @@
+using Vivim.Extensions;
+
 namespace Vivim.Actors.Tasks;
 
 /// <summary>

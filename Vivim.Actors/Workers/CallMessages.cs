@@ -1,5 +1,6 @@
 using Akka.Event;
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 

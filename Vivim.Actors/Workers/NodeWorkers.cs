@@ -7,6 +7,7 @@ using Vivim.Actors.Dispatch;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Sharding;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
-using Vivim.Actors.Messaging;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 

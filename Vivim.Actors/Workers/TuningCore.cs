@@ -1,5 +1,7 @@
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 using Vivim.Protocol.Governance;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Actors.Workers;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 
@@ -68,7 +69,8 @@ public sealed partial class WorkerActor
         using var end = CancellationTokenSource.CreateLinkedTokenSource(time.Token, cancellation);
         try
         {
-            return new CallUpdate(CallStage.Done, await loops.RunCall(() => serving.Serve(call, Emit, end.Token), end.Token));
+            var work = new WorkerCall(call.Job, call.Request);
+            return new CallUpdate(CallStage.Done, await loops.RunCall(() => serving.Serve(work, Emit, end.Token), end.Token));
         }
         catch (Exception e)
         {

@@ -3,6 +3,7 @@ using Akka.Event;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 
@@ -45,7 +46,7 @@ public sealed partial class WorkerActor
 
     private sealed record ProbeDue : INoSerializationVerificationNeeded;
 
-    private sealed record Probed(ServiceWorker Worker, WorkerHealth Health) : INoSerializationVerificationNeeded;
+    private sealed record Probed(ServiceWorker Worker, HealthResult Health) : INoSerializationVerificationNeeded;
 
     /// <summary>Applies the signal's transition, if there is one.</summary>
     private bool Signal(WorkerSignal signal, string cause)
@@ -81,7 +82,7 @@ public sealed partial class WorkerActor
     /// <summary>Begins a new incarnation, journalling it first.</summary>
     private void Launch()
     {
-        health = new WorkerHealth(HealthStatus.Unknown, "not probed yet");
+        health = new HealthResult(HealthStatus.Unknown, "not probed yet");
         ApplyOrder();
         if (state == WorkerState.Stopped) return;
         Record(core.Begin(settings.Registry.Host, worker.Schedules, Now), CheckDependencies);
@@ -323,7 +324,7 @@ public sealed partial class WorkerActor
         {
             using var time = new CancellationTokenSource(limit, clock);
             return new Probed(probed, await probed.CheckHealth(time.Token).WaitAsync(time.Token));
-        }).PipeTo(self, failure: e => new Probed(probed, new WorkerHealth(HealthStatus.Unhealthy, FailureCause.Of(e).Message)));
+        }).PipeTo(self, failure: e => new Probed(probed, new HealthResult(HealthStatus.Unhealthy, FailureCause.Of(e).Message)));
     }
 
     private void OnProbed(Probed probed)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 

@@ -6,6 +6,7 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 
@@ -71,7 +72,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     private WorkerState state = WorkerState.Initialized;
     private long since;
     private string note = "";
-    private WorkerHealth health = new(HealthStatus.Unknown, "not probed yet");
+    private HealthResult health = new(HealthStatus.Unknown, "not probed yet");
     private bool isThrottled;
     private int failuresInRow;
     private long eventsSinceSave;
@@ -264,9 +265,9 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     }
 
     /// <summary>The probe's finding, unless that would hide work which is not being done.</summary>
-    private WorkerHealth GetHealth() =>
+    private HealthResult GetHealth() =>
         health.Status != HealthStatus.Unhealthy && (state == WorkerState.Failed ? note : loops.Problem) is { } problem
-            ? new WorkerHealth(HealthStatus.Degraded, problem)
+            ? new HealthResult(HealthStatus.Degraded, problem)
             : health;
 
     private void Publish() => Context.System.EventStream.Publish(Report());

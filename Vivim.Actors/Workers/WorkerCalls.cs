@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Vivim.Actors.Messaging;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 

@@ -1,4 +1,5 @@
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 using Vivim.Protocol.Governance;
 
 namespace Vivim.Actors.Workers;

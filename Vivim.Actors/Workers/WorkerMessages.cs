@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 
@@ -64,28 +65,6 @@ public sealed record ResolveTask(string Worker, string Id, TaskDecision Decision
 /// <summary>Asks a worker to finish its current work and stop for a hand-over.</summary>
 public sealed record LeaveWorker : INoSerializationVerificationNeeded;
 
-/// <summary>A worker's health. The numbers are on the wire.</summary>
-public enum HealthStatus
-{
-    /// <summary>Not probed yet.</summary>
-    Unknown = 0,
-    Healthy = 1,
-
-    /// <summary>The worker is working, but impaired.</summary>
-    Degraded = 2,
-
-    /// <summary>The worker cannot do its work.</summary>
-    Unhealthy = 3,
-}
-
-/// <summary>What a probe has found.</summary>
-/// <param name="Message">A human-readable description.</param>
-public sealed record WorkerHealth(HealthStatus Status, string Message)
-{
-    /// <summary>The figures by which agents judge the worker, and their own acts on it.</summary>
-    public IReadOnlyList<Sign> Signs { get; init; } = [];
-}
-
 /// <summary>
 /// A worker's metrics. Task counts cover all incarnations, while times cover only those in this process.
 /// </summary>
@@ -116,7 +95,7 @@ public sealed record WorkerReport(
     long SinceMs,
     string Note,
     ulong Incarnation,
-    WorkerHealth Health,
+    HealthResult Health,
     WorkerMetrics Metrics,
     IReadOnlyList<ScheduleState> Schedules,
     IReadOnlyList<WorkerChange> Changes) : IWorkerForm

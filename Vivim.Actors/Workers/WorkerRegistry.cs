@@ -1,4 +1,5 @@
 using Vivim.Actors.Loops;
+using Vivim.Extensions;
 
 namespace Vivim.Actors.Workers;
 

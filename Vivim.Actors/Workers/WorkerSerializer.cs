@@ -2,6 +2,7 @@ using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 using Vivim.Protocol.Governance;
 
 namespace Vivim.Actors.Workers;
@@ -283,7 +284,7 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         report.SinceMs,
         report.Note,
         report.Incarnation,
-        new WorkerHealth((HealthStatus)report.Health, report.HealthMessage),
+        new HealthResult((HealthStatus)report.Health, report.HealthMessage),
         new WorkerMetrics(
             report.Metrics.Done,
             report.Metrics.Failed,

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Unicode;
 using Google.Protobuf;
-using Vivim.Agents.Behaviors;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;

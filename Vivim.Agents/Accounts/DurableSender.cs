@@ -1,6 +1,6 @@
-using Vivim.Actors.Workers;
 using Vivim.Agents.Persistence;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;

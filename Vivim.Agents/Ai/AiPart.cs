@@ -25,6 +25,7 @@ using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Forms.V1;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Backups;
 
@@ -98,7 +99,7 @@ public sealed class AiPart : INodePart
         node.GcJobs.Add(new GcJob(settings.Upkeep, stopping => Upkeep(settings, stores, batches, clock.GetUtcNow(), stopping)));
         WatchSpend(node, watch);
 
-        var tools = Tool.BuiltIn(node.Offers.Require<IChain>(), clock)
+        var tools = NodeTools.Create(node.Offers.Require<IChain>(), clock)
             .Concat(programs.Select(program => program.Value.ToTool(program.Key, settings.Tools, starter)));
         AddWorkers(node, settings, stores, gate, node.Offers.Add(new Toolbox(tools, clock, log)));
         node.Offers.Add(ledger);

@@ -1,5 +1,5 @@
 using Vivim.Actors.Settings;
-using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 
 namespace Vivim.Agents.Archive;
 

@@ -1,4 +1,5 @@
 using Vivim.Agents.Definitions;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 

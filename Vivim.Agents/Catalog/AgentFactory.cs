@@ -7,6 +7,7 @@ using Vivim.Agents.Events;
 using Vivim.Agents.Memory;
 using Vivim.Agents.Presence;
 using Vivim.Agents.Runtime;
+using Vivim.Extensions;
 
 namespace Vivim.Agents.Catalog;
 

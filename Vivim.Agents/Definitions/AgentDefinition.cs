@@ -1,3 +1,4 @@
+using Vivim.Extensions;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Definitions;
@@ -16,7 +17,7 @@ internal enum Autostart
 internal sealed record AgentDefinition(string Name)
 {
     /// <summary>Stands in place of a model's name where rules decide.</summary>
-    public const string Rules = "rules";
+    public const string Rules = Proposal.ByRules;
 
     /// <summary>The behavior of an agent that follows an operator's instructions.</summary>
     public const string Custom = "custom";

@@ -4,6 +4,7 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;

@@ -4,6 +4,7 @@ using Vivim.Agents.Ai.Wire;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Agents.Events;

@@ -1,8 +1,8 @@
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
@@ -8,6 +7,7 @@ using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;

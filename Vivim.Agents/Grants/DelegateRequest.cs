@@ -2,9 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 

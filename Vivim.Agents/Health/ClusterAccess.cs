@@ -2,11 +2,11 @@ using System.Text;
 using System.Text.Json;
 using Akka.Actor;
 using Vivim.Actors.Health;
-using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Sightings;
+using Vivim.Extensions;
 using Vivim.Protocol;
 
 namespace Vivim.Agents.Health;

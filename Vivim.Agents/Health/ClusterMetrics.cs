@@ -1,5 +1,6 @@
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Social.Messaging.Queries;
 
 namespace Vivim.Agents.Health;

@@ -1,4 +1,5 @@
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 
 namespace Vivim.Agents.Health;
 

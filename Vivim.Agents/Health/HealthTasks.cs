@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Vivim.Actors.Workers;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Incidents;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 

@@ -6,8 +6,8 @@ using Google.Protobuf;
 using Vivim.Actors.Logging;
 using Vivim.Actors.Supervision;
 using Vivim.Actors.Workers;
-using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Incidents;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 

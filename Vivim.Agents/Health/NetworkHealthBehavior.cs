@@ -1,8 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
-using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Incidents;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

@@ -1,6 +1,7 @@
 using System.Numerics;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Social.Messaging.Queries;
 
 namespace Vivim.Agents.Health;

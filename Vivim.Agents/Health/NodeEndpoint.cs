@@ -1,11 +1,11 @@
 using System.Text.Json;
 using Vivim.Actors.Health;
-using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Telemetry;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Sightings;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Messaging.Queries;

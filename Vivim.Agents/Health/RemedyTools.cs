@@ -1,8 +1,5 @@
 using System.Text.Json;
-using Vivim.Actors.Messaging;
-using Vivim.Actors.Workers;
-using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
+using Vivim.Extensions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Health;

@@ -1,4 +1,5 @@
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Health;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Vivim.Actors.Workers;
-using Vivim.Agents.Ai.Tools;
+using Vivim.Extensions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Health;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Vivim.Actors.Workers;
-using Vivim.Agents.Ai.Tools;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

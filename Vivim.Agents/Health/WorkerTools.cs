@@ -1,9 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
-using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
+using Vivim.Extensions;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Health;

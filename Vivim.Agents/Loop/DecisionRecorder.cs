@@ -1,9 +1,9 @@
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
+using Vivim.Extensions;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Loop;
@@ -111,7 +111,7 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
             decision.Confidence = LearningCore.AdjustConfidence(memory, decision, tables.NowMs);
             if (decision.IsOpen()) Route(tables, decision);
             else tables.Decisions.Save(decision);
-            proposal.Origin?.Decision = decision.Id;
+            proposal.Link?.Invoke(decision.Id);
             decisions.Add(decision);
         }
 

@@ -1,12 +1,12 @@
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 

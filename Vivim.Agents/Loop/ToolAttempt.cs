@@ -1,9 +1,8 @@
 using System.Data.Common;
 using System.Text.Json;
-using Vivim.Actors.Workers;
-using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Runtime;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 

@@ -1,10 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using Vivim.Actors.Workers;
-using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Ai.Workers;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using static Vivim.Agents.SocialTools.ToolArguments;

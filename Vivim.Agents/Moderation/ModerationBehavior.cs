@@ -1,13 +1,12 @@
 using Microsoft.Extensions.AI;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Ai.Embeddings;
-using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Moderation.Classifiers;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reputation;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;

@@ -1,7 +1,7 @@
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Reputation;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;

@@ -1,11 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Moderation.Waves;
 using Vivim.Agents.Persistence;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;

@@ -1,8 +1,7 @@
 using System.Text.Json;
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 

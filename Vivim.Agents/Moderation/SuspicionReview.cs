@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Moderation.Classifiers;
 using Vivim.Agents.Moderation.Waves;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reputation;
+using Vivim.Extensions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 using Vivim.Social.Tables;

@@ -1,13 +1,11 @@
 using System.Text.Json;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Events;
 using Vivim.Agents.Exchanges;
 using Vivim.Agents.SocialTools;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;

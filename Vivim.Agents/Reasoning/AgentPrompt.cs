@@ -4,14 +4,13 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.AI;
-using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Ai.Wire;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Memory;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 

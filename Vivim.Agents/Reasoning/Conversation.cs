@@ -1,14 +1,13 @@
 using Microsoft.Extensions.AI;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Ai.Context;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Ai.Turns;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -152,7 +151,11 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
 
         // A tool may publish its comment under the agent's name, and a post must not dictate that.
         var origin = transcript.AddCall(wanted, CallStanding.Proposed, "proposed");
-        Proposals.Add(Parse(wanted) with { Call = agent.ReplaceComment(call, "judged by an AI model"), Origin = origin });
+        Proposals.Add(Parse(wanted) with
+        {
+            Call = agent.ReplaceComment(call, "judged by an AI model"),
+            Link = decision => origin.Decision = decision,
+        });
         return origin.Result;
     }
 

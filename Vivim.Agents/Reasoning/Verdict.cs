@@ -1,5 +1,5 @@
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Forms.V1;
+using Vivim.Extensions;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reasoning;

@@ -1,8 +1,7 @@
 using System.Text;
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;

@@ -1,8 +1,6 @@
 using System.Text.Json;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
+using Vivim.Extensions;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 

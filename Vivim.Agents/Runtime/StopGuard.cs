@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Vivim.Actors.Messaging;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 

@@ -55,5 +55,5 @@ internal sealed class AssistantTools : IAssistantTools
     private static SharedAct? FindAct(ToolDeclaration tool) => SharedActs.All.FirstOrDefault(act => act.Name == tool.Name);
 
     private JsonSchema GetSchema(ToolDeclaration tool) =>
-        schemas.GetValue(tool, declared => Tool.Compile(declared.Arguments));
+        schemas.GetValue(tool, declared => ToolJson.Compile(declared.Arguments));
 }

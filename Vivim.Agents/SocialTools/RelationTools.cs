@@ -1,8 +1,7 @@
 using System.Text.Json;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Behaviors;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Json.Schema;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -45,7 +45,7 @@ internal sealed class SocialTool(
     /// <summary>An act needs a block or two. After a timeout or a crash, it is safely tried again.</summary>
     private static readonly TimeSpan ActTimeout = TimeSpan.FromSeconds(20);
 
-    private readonly Lazy<JsonSchema> schema = new(() => Tool.Compile(arguments));
+    private readonly Lazy<JsonSchema> schema = new(() => ToolJson.Compile(arguments));
     private readonly Action<JsonObject>? adapt;
 
     /// <summary>Creates the tool with which the node signs a shared act.</summary>

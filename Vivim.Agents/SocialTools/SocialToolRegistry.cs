@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Persistence;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Social.LinkCards;

@@ -9,7 +9,6 @@ using Vivim.Actors.Sharding;
 using Vivim.Agents.Ai.Secrets;
 using Vivim.Agents.Archive;
 using Vivim.Agents.Auditing;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Catalog;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Definitions;
@@ -26,6 +25,7 @@ using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Trust.Queries;
+using Vivim.Extensions;
 using Vivim.Social.Moderation.Review;
 
 namespace Vivim.Agents.Wiring;

@@ -8,7 +8,7 @@ namespace Vivim.Agents.Wiring;
 internal sealed class Duties(PartContext node)
 {
     public void StartOnEveryNode(string name, TimeSpan interval, Func<CancellationToken, Task> step) =>
-        node.StartLoop(Actors.Loops.Loop.Every(interval, name, step));
+        node.StartLoop(Extensions.Loop.Every(interval, name, step));
 
     /// <summary>Two leaders would only waste work, so such a duty need not wait for the hand-over of a singleton.</summary>
     public void StartOnLeader(string name, TimeSpan interval, Func<CancellationToken, Task> step)

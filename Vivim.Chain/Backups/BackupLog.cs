@@ -1,6 +1,6 @@
 using System.Data.Common;
-using Vivim.Actors.Loops;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Backups.Log;

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Storage.Backups;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Chain.Backups;
 
@@ -46,7 +46,7 @@ internal sealed class BackupWorker(NodeBackups backups, TimeProvider clock, ILog
             + $"{BackupManifest.NotIncludedHeading}{made.Manifest.NotIncluded}");
     }
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken)
     {
         var newest = backups.RequireRoom();
         var age = backups.Age(newest);
@@ -58,7 +58,7 @@ internal sealed class BackupWorker(NodeBackups backups, TimeProvider clock, ILog
         if (backups.Keys.Problem is { } unsealed) health += $"; it cannot hold the keys: {unsealed}";
         var isDegraded = age > backups.Settings.OldAfter || newest?.FilesLeftOut > 0
             || backups.Log.Problem is not null || backups.Keys.Problem is not null;
-        return Task.FromResult(new WorkerHealth(isDegraded ? HealthStatus.Degraded : HealthStatus.Healthy, health + LeftOut(newest))
+        return Task.FromResult(new HealthResult(isDegraded ? HealthStatus.Degraded : HealthStatus.Healthy, health + LeftOut(newest))
         {
             Signs = [new(Sign.BackupAge, age.TotalHours, backups.Settings.OldAfter.TotalHours)],
         });

@@ -1,5 +1,5 @@
 using Vivim.Actors.Dispatch;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Storage.Backups.Log;
 
 namespace Vivim.Chain.Backups;

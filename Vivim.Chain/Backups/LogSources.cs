@@ -1,7 +1,7 @@
-using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Chain.Stores;
+using Vivim.Extensions;
 using Vivim.Ledger.Storage;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Backups.Log;

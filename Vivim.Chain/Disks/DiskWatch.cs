@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Disks;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
+using Vivim.Extensions;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Chain.Disks;

@@ -1,6 +1,6 @@
-using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Sync;
+using Vivim.Extensions;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;

@@ -14,6 +14,7 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Sync;
 using Vivim.Chain.Workers;
+using Vivim.Extensions;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;

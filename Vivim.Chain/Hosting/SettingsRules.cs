@@ -1,8 +1,8 @@
 using System.Globalization;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Tasks;
 using Vivim.Chain.Consensus;
+using Vivim.Extensions;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Storage.Backups;

@@ -9,6 +9,7 @@ using Vivim.Chain.Trust.Domains;
 using Vivim.Chain.Trust.Queries;
 using Vivim.Chain.Trust.Scores;
 using Vivim.Chain.Trust.Slashing;
+using Vivim.Extensions;
 
 namespace Vivim.Chain.Trust;
 

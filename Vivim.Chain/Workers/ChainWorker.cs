@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Vivim.Actors.Sharding;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
 
 namespace Vivim.Chain.Workers;
 
@@ -47,16 +47,16 @@ internal sealed class ChainWorker(Func<ChainEntity> entity) : ServiceWorker
     public override Task Initialize(CancellationToken cancellationToken) =>
         InTime("has not answered", asked => Answer(asked, null, cancellationToken));
 
-    public override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    public override async Task<HealthResult> CheckHealth(CancellationToken cancellationToken)
     {
         var checkedOne = entity();
-        if (await Check(checkedOne, cancellationToken) is { } status) return new WorkerHealth(Convert(status.Health), status.Message);
+        if (await Check(checkedOne, cancellationToken) is { } status) return new HealthResult(Convert(status.Health), status.Message);
 
         // Its keeper restarts a failing entity anyway, so one more restart would not help.
         var silence = $"{NameOf(checkedOne)} did not answer within {AnswerLimit.TotalSeconds:0.##} s";
         return checkedOne.DescribeLoop() is { } loop
-            ? new WorkerHealth(HealthStatus.Degraded, $"{loop}; {silence}")
-            : new WorkerHealth(HealthStatus.Unhealthy, silence);
+            ? new HealthResult(HealthStatus.Degraded, $"{loop}; {silence}")
+            : new HealthResult(HealthStatus.Unhealthy, silence);
     }
 
     /// <exception cref="TimeoutException">The entity has not started a new incarnation.</exception>

@@ -1,9 +1,9 @@
 using Vivim.Actors.Health;
-using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Disks;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Chain.Workers;

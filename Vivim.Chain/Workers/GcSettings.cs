@@ -1,6 +1,6 @@
 using Vivim.Actors.Settings;
-using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Chain.Workers;

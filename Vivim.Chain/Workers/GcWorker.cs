@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Vivim.Actors.Parts;
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Disks;
+using Vivim.Extensions;
 using Vivim.Storage.Sqlite;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Chain.Workers;
 
@@ -66,22 +66,22 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings,
             _ => others.Single(job => job.Schedule.Job == attempt.Job).Run(cancellationToken),
         };
 
-    public override async Task<ReadOnlyMemory<byte>> Serve(
-        CallWorker request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>
+    internal override async Task<ReadOnlyMemory<byte>> Serve(
+        WorkerCall request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>
         request.Job == ReportStorage && Watch is { } watch
             ? (await watch.Report(cancellationToken)).ToByteArray()
             : throw new NotSupportedException($"it knows no call {request.Job}");
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(files[0]))!;
         if (DataDamage.In(folder) is [_, ..] damaged)
-            return Task.FromResult(new WorkerHealth(HealthStatus.Unhealthy, string.Join("; ", damaged.Select(damage => damage.Message))));
+            return Task.FromResult(new HealthResult(HealthStatus.Unhealthy, string.Join("; ", damaged.Select(damage => damage.Message))));
         var free = files.Select(SqliteSpace.Measure).Sum(space => space.FreePages * space.PageSize);
         var left = new DriveInfo(folder).AvailableFreeSpace;
         var health = left < LowBytes
-            ? new WorkerHealth(HealthStatus.Degraded, $"only {left >> 20} MiB are left on the disk")
-            : new WorkerHealth(HealthStatus.Healthy, $"{files.Count} files can be read, {free} bytes in them are free");
+            ? new HealthResult(HealthStatus.Degraded, $"only {left >> 20} MiB are left on the disk")
+            : new HealthResult(HealthStatus.Healthy, $"{files.Count} files can be read, {free} bytes in them are free");
         return Task.FromResult(health with { Signs = [new(Sign.MissingDisk, Math.Max(0, LowBytes - left) >> 20, Limit: 0)] });
     }
 

@@ -1,10 +1,9 @@
 using System.Threading.Channels;
 using Akka.Actor;
-using Vivim.Actors.Loops;
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
 using Vivim.Chain.StateSync;
+using Vivim.Extensions;
 using Vivim.Ledger.Execution;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Chain.Workers;
 
@@ -38,18 +37,18 @@ public sealed class StateSyncWorker(IActorRef stateSync, Func<ChainTip> getTip) 
         ]);
     }
 
-    public override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    public override async Task<HealthResult> CheckHealth(CancellationToken cancellationToken)
     {
         var status = await Read(cancellationToken);
-        if (status.Problem is { } problem) return new WorkerHealth(HealthStatus.Degraded, problem);
+        if (status.Problem is { } problem) return new HealthResult(HealthStatus.Degraded, problem);
         // The node had no chance to make a snapshot of the heights that it skipped.
         var since = Math.Max(status.Newest?.Height ?? 0, status.Result?.Height ?? 0);
         // One interval passes until the next, the other is for making it.
         var tip = getTip();
         var overdueSlot = tip.NextSlot - Math.Min(tip.NextSlot, (2 * status.EveryHeights) + 1);
         if (status.EveryHeights > 0 && since < tip.System.Marks.GetFirstHeight(overdueSlot))
-            return new WorkerHealth(HealthStatus.Degraded, $"{Offers(status)}, though one is due every {status.EveryHeights} slots");
-        return new WorkerHealth(HealthStatus.Healthy, $"{Offers(status)}; {Got(status)}");
+            return new HealthResult(HealthStatus.Degraded, $"{Offers(status)}, though one is due every {status.EveryHeights} slots");
+        return new HealthResult(HealthStatus.Healthy, $"{Offers(status)}; {Got(status)}");
     }
 
     private static IEnumerable<string> Problems(StateSyncStatus status) => status.Problem is { } problem ? [problem] : [];

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Settings;
+using Vivim.Extensions;
 
 namespace Vivim.Gateway.Clustering;
 

@@ -1,10 +1,10 @@
 using System.Data;
 using System.Net.Sockets;
 using Npgsql;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
+using Vivim.Extensions;
 using Vivim.Protocol.Genesis;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;

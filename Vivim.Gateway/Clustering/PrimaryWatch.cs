@@ -1,11 +1,11 @@
 using System.Data;
 using Npgsql;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 
 namespace Vivim.Gateway.Clustering;
 

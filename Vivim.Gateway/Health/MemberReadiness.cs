@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
+using Vivim.Extensions;
 
 namespace Vivim.Gateway.Health;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
+using Vivim.Extensions;
 using Vivim.Gateway.Clustering;
 using Vivim.Protocol;
 using Vivim.Storage.Sqlite;

@@ -1,5 +1,6 @@
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Workers;

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Grpc.Core;
 using Vivim.Actors;
-using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Errors;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
 

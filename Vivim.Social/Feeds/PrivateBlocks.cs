@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Content;

@@ -1,10 +1,10 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Disks;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 using Vivim.Social.Feeds;
 using Vivim.Social.Messaging.Calls;
 using Vivim.Social.Messaging.Entities;

@@ -1,6 +1,6 @@
 using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Messaging.Calls;
 using Vivim.Social.Messaging.V1;

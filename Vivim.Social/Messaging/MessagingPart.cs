@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Feeds;
 using Vivim.Social.Messaging.Calls;

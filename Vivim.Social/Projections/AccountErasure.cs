@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Residents;
+using Vivim.Extensions;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Content;
 using Vivim.Social.Tables;

@@ -1,5 +1,5 @@
-using Vivim.Actors.Loops;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Protocol.State;

@@ -1,4 +1,4 @@
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Content;
 using Vivim.Social.Tables;

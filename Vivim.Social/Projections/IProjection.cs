@@ -1,5 +1,4 @@
-using Vivim.Actors.Loops;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
 
 namespace Vivim.Social.Projections;
 
@@ -18,5 +17,5 @@ internal interface IProjection
     Task Discard(CancellationToken cancellation);
 
     /// <summary>Says how far the projection is.</summary>
-    Task<WorkerHealth> Report(CancellationToken cancellation);
+    Task<HealthResult> Report(CancellationToken cancellation);
 }

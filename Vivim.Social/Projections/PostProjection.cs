@@ -1,5 +1,5 @@
 using System.Threading.RateLimiting;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.State;
 using Vivim.Social.Content;
 using Vivim.Social.Tables;

@@ -1,5 +1,4 @@
-using Vivim.Actors.Loops;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Social.Tables;
@@ -74,14 +73,14 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
         return Task.CompletedTask;
     }
 
-    public async Task<WorkerHealth> Report(CancellationToken cancellation)
+    public async Task<HealthResult> Report(CancellationToken cancellation)
     {
         // A worker is asked as soon as it starts, and a small state is copied a moment later.
         for (var waited = TimeSpan.Zero; Lag is null && waited < ReportPatience; waited += ReportPoll)
             await Task.Delay(ReportPoll, clock, cancellation);
-        if (Lag is not { } lag) return new WorkerHealth(HealthStatus.Degraded, "is being built from the state");
+        if (Lag is not { } lag) return new HealthResult(HealthStatus.Degraded, "is being built from the state");
         var limit = source.CountHeights(TolerableLag);
-        return new WorkerHealth(lag > limit ? HealthStatus.Degraded : HealthStatus.Healthy, $"{lag} heights behind the chain")
+        return new HealthResult(lag > limit ? HealthStatus.Degraded : HealthStatus.Healthy, $"{lag} heights behind the chain")
         {
             Signs = [new("heights-behind", lag, limit)],
         };

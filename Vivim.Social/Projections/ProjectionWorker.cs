@@ -1,6 +1,5 @@
-using Vivim.Actors.Loops;
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Social.Projections;
 
@@ -20,5 +19,5 @@ internal sealed class ProjectionWorker(IProjection projection) : ServiceWorker
         return "the projection is being built again; the worker's health tells when it is done";
     }
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) => projection.Report(cancellationToken);
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken) => projection.Report(cancellationToken);
 }

@@ -1,4 +1,4 @@
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.State;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using Vivim.Actors.Loops;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
@@ -113,10 +112,10 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
 
     public Task Discard(CancellationToken cancellation) => store.Write(TextTables.Requeue, cancellation);
 
-    public async Task<WorkerHealth> Report(CancellationToken cancellation)
+    public async Task<HealthResult> Report(CancellationToken cancellation)
     {
         var waiting = await store.ReadForWorker(TextTables.Waiting, cancellation);
-        return new WorkerHealth(waiting > TolerableWaiting ? HealthStatus.Degraded : HealthStatus.Healthy, $"{waiting} posts wait")
+        return new HealthResult(waiting > TolerableWaiting ? HealthStatus.Degraded : HealthStatus.Healthy, $"{waiting} posts wait")
         {
             Signs = [new("waiting-posts", waiting, TolerableWaiting)],
         };

@@ -1,7 +1,7 @@
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Social.Replicas.Graph;
 using Vivim.Social.Replicas.Logs;
 

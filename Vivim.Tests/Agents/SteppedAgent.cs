@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Behaviors;
+using Vivim.Extensions;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
@@ -36,7 +36,7 @@ internal sealed class SteppedAgent(AgentBehavior behavior, SigningKey key)
         Assert.NotNull(call);
         var tool = behavior.CreateTools(context).Single(one => one.Name == call.Tool);
         var arguments = JsonElement.Parse(call.Arguments);
-        Assert.True(Tool.Compile(tool.Arguments).Evaluate(arguments).IsValid, call.Arguments);
+        Assert.True(ToolJson.Compile(tool.Arguments).Evaluate(arguments).IsValid, call.Arguments);
         var result = await tool.Run(arguments, "key", default);
         Assert.Equal(result, await tool.Run(arguments, "key", default));
         return tool.Undo?.Invoke(arguments, JsonElement.Parse(result));

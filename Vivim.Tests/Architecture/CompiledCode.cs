@@ -14,7 +14,7 @@ internal static class CompiledCode
     public static readonly string[] Layers =
     [
         "Vivim.Protocol", "Vivim.Client", "Vivim.Sqlite", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices",
-        "Vivim.Ledger", "Vivim.Storage",
+        "Vivim.Ledger", "Vivim.Storage", "Vivim.Extensions",
         "Vivim.Actors",
         "Vivim.Transport.WebRtc", "Vivim.Transport",
         "Vivim.Chain", "Vivim.Chain.Governance", "Vivim.Chain.Trust",

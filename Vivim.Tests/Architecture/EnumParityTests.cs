@@ -1,4 +1,4 @@
-using Vivim.Actors.Messaging;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Architecture;
 

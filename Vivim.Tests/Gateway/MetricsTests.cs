@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Tests.Releases;
 
 namespace Vivim.Tests.Gateway;

@@ -1,9 +1,9 @@
 using Akka.Actor;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Queries;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Workers;
+using Vivim.Extensions;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;

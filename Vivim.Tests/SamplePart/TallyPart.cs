@@ -7,6 +7,7 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.SamplePart;
 
@@ -64,7 +65,7 @@ internal sealed class TallyPart : INodePart
     /// <summary>Reads another part by what that part offers.</summary>
     private sealed class TallyWorker(IChain chain) : ServiceWorker
     {
-        public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
-            Task.FromResult(new WorkerHealth(HealthStatus.Healthy, $"beside height {chain.Blocks.Newest}"));
+        public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken) =>
+            Task.FromResult(new HealthResult(HealthStatus.Healthy, $"beside height {chain.Blocks.Newest}"));
     }
 }

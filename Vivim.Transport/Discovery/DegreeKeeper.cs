@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;

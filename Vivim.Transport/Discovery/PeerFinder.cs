@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Discovery.Kademlia;

@@ -1,5 +1,5 @@
 using System.Net;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;

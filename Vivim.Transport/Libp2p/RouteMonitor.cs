@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Keys;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;

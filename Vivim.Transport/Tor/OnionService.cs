@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Transport.Tor;

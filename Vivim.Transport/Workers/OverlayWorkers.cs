@@ -1,9 +1,8 @@
-using Vivim.Actors.Loops;
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Overlays;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Transport.Workers;
 
@@ -14,11 +13,11 @@ internal abstract class OverlayWorker(Overlay overlay) : ServiceWorker
 {
     protected Overlay Overlay => overlay;
 
-    public sealed override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    public sealed override Task<HealthResult> CheckHealth(CancellationToken cancellationToken)
     {
         var finding = Select(NetworkReport.Of(overlay));
         return Task.FromResult(
-            new WorkerHealth(finding.IsDegraded ? HealthStatus.Degraded : HealthStatus.Healthy, finding.Detail));
+            new HealthResult(finding.IsDegraded ? HealthStatus.Degraded : HealthStatus.Healthy, finding.Detail));
     }
 
     protected abstract Finding Select(NetworkReport report);

@@ -1,5 +1,4 @@
-using Vivim.Actors.Loops;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Transport.Overlays;
 
 namespace Vivim.Transport.Workers;
@@ -25,7 +24,7 @@ internal sealed class P2PConnectWorker(WantedPeers wanted, Overlay overlay) : Se
         return Task.CompletedTask;
     }
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken)
     {
         var all = wanted.All.Keys.ToList();
         var active = overlay.Transport.Connections.Where(one => one.IsActive).Select(one => one.Peer).ToHashSet();
@@ -34,7 +33,7 @@ internal sealed class P2PConnectWorker(WantedPeers wanted, Overlay overlay) : Se
         var errors = missing.Take(MaxNamed).Select(peer => book.StandingOf(peer).LastError ?? $"{peer} is being dialled");
         var summary = string.Join("; ", [$"{all.Count - missing.Count} of {all.Count} wanted peers are connected", .. errors]);
         if (overlay.Keeper is { } keeper) summary += $"; the degree is {keeper.Kept} of {keeper.Degree}";
-        return Task.FromResult(new WorkerHealth(missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, summary)
+        return Task.FromResult(new HealthResult(missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, summary)
         {
             Signs = [new(Sign.MissingPeers, missing.Count, Limit: 0)],
         });

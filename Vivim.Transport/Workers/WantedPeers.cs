@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Scores;

@@ -13,6 +13,7 @@ using Vivim.Agents.Loop;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
+using Vivim.Extensions;
 using Vivim.Faults.Cluster;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.V1;

@@ -18,7 +18,7 @@ internal sealed class KeyWatch(KeyLedger ledger, AiStores stores, KeyWitness wit
 
     public AiSpend Spend { get; private set; } = new(0, 0, 0);
 
-    public Actors.Loops.Loop Loop => Actors.Loops.Loop.Every(Interval, "key-watch", Look);
+    public Extensions.Loop Loop => Extensions.Loop.Every(Interval, "key-watch", Look);
 
     /// <summary>Looks once, so that a starting node locks a restored key before it serves.</summary>
     public Task TryLook(CancellationToken stopping) => Try(() => Look(stopping), stopping);

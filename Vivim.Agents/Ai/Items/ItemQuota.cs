@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Vivim.Actors.Disks;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Residents;
 using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Ai.Tables;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Agents.Ai.Items;

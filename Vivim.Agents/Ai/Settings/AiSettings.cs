@@ -1,11 +1,11 @@
 using System.Globalization;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Ai.Embeddings;
 using Vivim.Agents.Ai.Items;
 using Vivim.Agents.Ai.Providers;
+using Vivim.Extensions;
 using Vivim.Protocol.Input;
 
 namespace Vivim.Agents.Ai.Settings;

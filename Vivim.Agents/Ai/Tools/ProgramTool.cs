@@ -6,6 +6,7 @@ using System.Text.Json.Serialization;
 using Json.Schema;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Settings;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -119,7 +120,7 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
             throw new InvalidDataException("its effect is none, compensable, irreversible, or reversible with an undo");
         }
 
-        _ = (Tool.Compile(tool.Arguments), Tool.Compile(tool.Result));
+        _ = (ToolJson.Compile(tool.Arguments), ToolJson.Compile(tool.Result));
         return tool;
     }
 
@@ -162,11 +163,11 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
 
     private static async Task<string> ReadBounded(StreamReader from, Process process)
     {
-        var bytes = new byte[Toolbox.MaxJsonBytes + 1];
+        var bytes = new byte[Tool.DefaultMaxJsonBytes + 1];
         var length = await from.BaseStream.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false);
         if (length < bytes.Length) return Encoding.UTF8.GetString(bytes, 0, length);
         process.Kill();
-        throw ErrorReason.ToolFailed.Because($"the program has written more than {Toolbox.MaxJsonBytes} bytes, and was killed");
+        throw ErrorReason.ToolFailed.Because($"the program has written more than {Tool.DefaultMaxJsonBytes} bytes, and was killed");
     }
 
     private ProcessStartInfo Sandbox(string folder)

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Json.Schema;
 using Vivim.Agents.Ai.Wire;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
@@ -14,6 +15,11 @@ internal static class ToolJson
     private const string Arguments = "the arguments";
 
     private static readonly JsonDocumentOptions Shallow = new() { MaxDepth = 16, AllowDuplicateProperties = false };
+
+    /// <summary>Each schema has a registry of its own, which fetches nothing.</summary>
+    /// <exception cref="JsonSchemaException">The schema is invalid.</exception>
+    public static JsonSchema Compile(JsonElement schema) =>
+        JsonSchema.Build(schema, new BuildOptions { Dialect = Dialect.Draft202012, SchemaRegistry = new() });
 
     /// <summary>Reads a value that must fit its schema exactly.</summary>
     /// <param name="what">Names the value in a refusal.</param>

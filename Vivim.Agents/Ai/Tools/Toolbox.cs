@@ -3,6 +3,7 @@ using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 using Microsoft.SemanticKernel;
 using Vivim.Agents.Forms.V1;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using FunctionInvocationContext = Microsoft.SemanticKernel.FunctionInvocationContext;
 
@@ -14,9 +15,6 @@ namespace Vivim.Agents.Ai.Tools;
 /// </summary>
 internal sealed class Toolbox
 {
-    /// <summary>The most bytes of a tool's arguments, and of its result, unless the tool says otherwise.</summary>
-    public const int MaxJsonBytes = 64 << 10;
-
     private const string Plugin = "tools";
 
     /// <summary>How long a cancelled tool has to end before it is abandoned.</summary>
@@ -50,7 +48,7 @@ internal sealed class Toolbox
     {
         var tool = Require(name);
         return ToolJson.ParseArguments(
-            arguments, tool.Arguments, Tool.Compile(tool.Arguments), tool.MaxJsonBytes, tool.Adapt);
+            arguments, tool.Arguments, ToolJson.Compile(tool.Arguments), tool.MaxJsonBytes, tool.Adapt);
     }
 
     /// <param name="key">The idempotency key.</param>
@@ -91,7 +89,7 @@ internal sealed class Toolbox
             : throw ErrorReason.ToolForbidden.Because($"the tool {context.Function.Name} was not granted, and has not run");
 
     private static JsonElement Checked(string json, Tool tool, JsonElement schema, string what, ErrorReason otherwise) =>
-        ToolJson.Parse(json, Tool.Compile(schema), tool.MaxJsonBytes, what, otherwise);
+        ToolJson.Parse(json, ToolJson.Compile(schema), tool.MaxJsonBytes, what, otherwise);
 
     private Kernel CreateKernel()
     {

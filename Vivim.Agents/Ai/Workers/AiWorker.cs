@@ -1,9 +1,8 @@
 using Google.Protobuf;
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Forms.V1;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
@@ -19,14 +18,14 @@ internal class AiWorker(AiWorkerContext context) : ServiceWorker
 
     protected JobSignals Signals => context.Signals;
 
-    public sealed override Task<ReadOnlyMemory<byte>> Serve(
-        CallWorker request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>
+    internal sealed override Task<ReadOnlyMemory<byte>> Serve(
+        WorkerCall request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>
         context.LiveJobs.Serve(request, emit, cancellationToken);
 
-    public sealed override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    public sealed override async Task<HealthResult> CheckHealth(CancellationToken cancellationToken)
     {
         await Stores.Run(() => Stores.Jobs.OutcomeOf(""), cancellationToken);
-        return new WorkerHealth(HealthStatus.Healthy, "reads its jobs");
+        return new HealthResult(HealthStatus.Healthy, "reads its jobs");
     }
 }
 

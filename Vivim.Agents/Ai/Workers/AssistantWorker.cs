@@ -1,10 +1,10 @@
 using Google.Protobuf;
 using Microsoft.Extensions.AI;
-using Vivim.Actors.Tasks;
 using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Forms.V1;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;

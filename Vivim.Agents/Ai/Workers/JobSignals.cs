@@ -1,5 +1,6 @@
 using System.Text;
 using Vivim.Actors.Messaging;
+using Vivim.Extensions;
 
 namespace Vivim.Agents.Ai.Workers;
 

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Text;
 using Google.Protobuf;
-using Vivim.Actors.Messaging;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Forms.V1;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
@@ -31,7 +31,7 @@ internal sealed class LiveJobs(Func<NodeWorkers> workers) : IAiWorkers
 
     /// <inheritdoc cref="ServiceWorker.Serve"/>
     public async Task<ReadOnlyMemory<byte>> Serve(
-        CallWorker call, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellation)
+        WorkerCall call, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellation)
     {
         var outcome = new JobOutcome();
         try

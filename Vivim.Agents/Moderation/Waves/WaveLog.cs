@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Persistence;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 

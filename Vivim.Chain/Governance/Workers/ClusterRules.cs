@@ -1,6 +1,7 @@
 using Vivim.Actors.Health;
 using Vivim.Actors.Messaging;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol.Encoding;
 
 namespace Vivim.Chain.Governance.Workers;

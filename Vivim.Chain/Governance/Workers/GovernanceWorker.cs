@@ -1,7 +1,5 @@
-using Vivim.Actors.Loops;
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Chain.Governance.Workers;
@@ -32,8 +30,8 @@ internal sealed class GovernanceWorker(
 
     public override IReadOnlyList<Loop> Loops => [new(TypeName, RunRound)];
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
-        Task.FromResult(new WorkerHealth(HealthStatus.Healthy, status));
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken) =>
+        Task.FromResult(new HealthResult(HealthStatus.Healthy, status));
 
     private async Task RunRound(LoopStep step)
     {

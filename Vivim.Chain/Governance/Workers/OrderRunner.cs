@@ -4,6 +4,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Ledger.Execution.Governance;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Errors;

@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
-using Vivim.Actors.Loops;
-using Vivim.Actors.Messaging;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Trust.Loops;
+using Vivim.Extensions;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Execution.Claims;
 using Vivim.Protocol;
@@ -47,8 +45,8 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
 
     public override IReadOnlyList<Loop> Loops => [new(TypeName, Step)];
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
-        Task.FromResult(new WorkerHealth(HealthStatus.Healthy, status));
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken) =>
+        Task.FromResult(new HealthResult(HealthStatus.Healthy, status));
 
     public override Task<ReadOnlyMemory<byte>> Receive(WorkerMessage message, CancellationToken cancellationToken)
     {

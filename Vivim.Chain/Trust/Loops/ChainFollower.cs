@@ -1,5 +1,5 @@
-using Vivim.Actors.Loops;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Transactions;

@@ -2,6 +2,7 @@ using Vivim.Actors.Messaging;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Trust.Domains;
+using Vivim.Extensions;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Execution.Claims;
 using Vivim.Ledger.State;

@@ -1,8 +1,7 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Trust.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
@@ -32,10 +31,10 @@ internal sealed class RepuCalcWorker(
 
     public override IReadOnlyList<Loop> Loops => [new(TypeName, Step)];
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken) =>
         Task.FromResult(board.Refusal is { } refusal
-            ? new WorkerHealth(HealthStatus.Degraded, refusal)
-            : new WorkerHealth(HealthStatus.Healthy, status));
+            ? new HealthResult(HealthStatus.Degraded, refusal)
+            : new HealthResult(HealthStatus.Healthy, status));
 
     private async Task Step(LoopStep step)
     {

@@ -1,6 +1,5 @@
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 
 namespace Vivim.Chain.Trust.Slashing;
 
@@ -39,9 +38,9 @@ internal sealed class SlashingWorker(IChain chain, IEvidenceRelay relay) : Servi
         }
     }
 
-    public override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    public override async Task<HealthResult> CheckHealth(CancellationToken cancellationToken)
     {
         var age = await chain.State.Read(TypeName, (_, tip) => tip.System.EvidenceAge, cancellationToken);
-        return new WorkerHealth(HealthStatus.Healthy, $"a double signature can be punished for {age.Value:N0} heights");
+        return new HealthResult(HealthStatus.Healthy, $"a double signature can be punished for {age.Value:N0} heights");
     }
 }

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Vivim.Actors.Disks;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;

@@ -1,6 +1,5 @@
-using Vivim.Actors.Loops;
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Social.Content.Workers;
 
@@ -36,8 +35,8 @@ internal sealed class DataSyncWorker(Replication replication, ContentScrub scrub
         return $"looked at {seen} files and copied {copied}; {Report()}";
     }
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
-        Task.FromResult(new WorkerHealth(replication.Missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, Report())
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken) =>
+        Task.FromResult(new HealthResult(replication.Missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, Report())
         {
             Signs = [new(FilesLackingReplicas, replication.Missing.Count, Limit: 0)],
         });

@@ -1,7 +1,6 @@
 using System.Data.Common;
-using Vivim.Actors.Loops;
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Social.Content.Workers;
 
@@ -27,16 +26,16 @@ internal sealed class PinWorker(ContentStores stores, Func<LoopStep, Task> relea
         return $"deleted {expired} expired reservations; {total.Pins} pins hold {total.Bytes} bytes";
     }
 
-    public override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    public override async Task<HealthResult> CheckHealth(CancellationToken cancellationToken)
     {
         try
         {
             await stores.Claims(claims => claims.Wanted(null, 1), cancellationToken);
-            return new WorkerHealth(HealthStatus.Healthy, "the pins can be read");
+            return new HealthResult(HealthStatus.Healthy, "the pins can be read");
         }
         catch (DbException e)
         {
-            return new WorkerHealth(HealthStatus.Unhealthy, $"the pins cannot be read: {e.Message}");
+            return new HealthResult(HealthStatus.Unhealthy, $"the pins cannot be read: {e.Message}");
         }
     }
 }

@@ -1,5 +1,5 @@
-using Vivim.Actors.Loops;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 using Vivim.Social.Messaging.Entities;
 using Vivim.Social.Messaging.Tables;
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
+using Vivim.Extensions;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Messaging.V1;
 

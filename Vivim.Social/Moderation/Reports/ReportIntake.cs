@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;

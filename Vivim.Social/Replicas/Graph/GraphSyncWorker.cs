@@ -1,9 +1,9 @@
-using Vivim.Actors.Tasks;
-using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.State;
+using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Social.Replicas.Graph;
 
@@ -41,10 +41,10 @@ internal sealed class GraphSyncWorker(
         return outcome;
     }
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken) =>
         Task.FromResult((follows.Refusal ?? friendships.Refusal) is { } refusal
-            ? new WorkerHealth(HealthStatus.Degraded, refusal)
-            : new WorkerHealth(HealthStatus.Healthy, lastOutcome));
+            ? new HealthResult(HealthStatus.Degraded, refusal)
+            : new HealthResult(HealthStatus.Healthy, lastOutcome));
 
     private static string Describe(GraphOutcome outcome, string items)
     {

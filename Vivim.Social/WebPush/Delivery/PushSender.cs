@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Social.WebPush.Alerts;
 using Vivim.Social.WebPush.Subscriptions;

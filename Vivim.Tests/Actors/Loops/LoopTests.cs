@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Telemetry;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Actors.Loops;
 

@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using FsCheck;
 using Google.Protobuf;
 using Vivim.Actors.Messaging;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Actors.Messaging;
 

@@ -1,4 +1,5 @@
 using Vivim.Actors.Messaging;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Actors.Messaging;
 

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Text;
 using Akka.Actor;
 using Vivim.Actors.Messaging;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Actors.Messaging;
 

@@ -1,4 +1,5 @@
 using Vivim.Actors.Tasks;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Actors.Tasks;
 

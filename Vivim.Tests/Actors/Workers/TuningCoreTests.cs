@@ -1,5 +1,6 @@
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Protocol.Governance;
 
 namespace Vivim.Tests.Actors.Workers;

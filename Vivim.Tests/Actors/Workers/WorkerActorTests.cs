@@ -6,6 +6,7 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Protocol.Governance;
 
 namespace Vivim.Tests.Actors.Workers;
@@ -301,7 +302,7 @@ public sealed class WorkerActorTests : ActorTests
         effects.Health = () => throw new IOException("the disk is gone");
         await Eventually.Async(async () =>
             (await Report("test-0")).Health is { Status: HealthStatus.Unhealthy, Message: "the disk is gone" });
-        effects.Health = () => new WorkerHealth(HealthStatus.Healthy, "back");
+        effects.Health = () => new HealthResult(HealthStatus.Healthy, "back");
         await Eventually.Async(async () => (await Report("test-0")).Health.Status == HealthStatus.Healthy);
     }
 

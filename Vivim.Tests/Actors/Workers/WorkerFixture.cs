@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Vivim.Actors.Loops;
-using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Actors.Workers;
 
@@ -28,7 +27,7 @@ internal sealed class Effects
     /// <summary>Who wanted what lives beside the worker to begin anew, each time.</summary>
     public ConcurrentQueue<string> Renewals { get; } = new();
 
-    public Func<WorkerHealth> Health { get; set; } = static () => new WorkerHealth(HealthStatus.Healthy, "fine");
+    public Func<HealthResult> Health { get; set; } = static () => new HealthResult(HealthStatus.Healthy, "fine");
 
     /// <summary>The step of the loop, or null for one that idles.</summary>
     public Func<LoopStep, Task>? Step { get; set; }
@@ -84,15 +83,15 @@ internal sealed class ScriptedWorker(Effects effects) : ServiceWorker
         return effects.Job(attempt, cancellationToken);
     }
 
-    public override async Task<ReadOnlyMemory<byte>> Serve(
-        CallWorker request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken)
+    internal override async Task<ReadOnlyMemory<byte>> Serve(
+        WorkerCall request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken)
     {
         emit(request.Request);
         await effects.Call(cancellationToken);
         return request.Request;
     }
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) => Task.FromResult(effects.Health());
+    public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken) => Task.FromResult(effects.Health());
 
     public void BreakNow(string why) => broken.SetException(new InvalidOperationException(why));
 }

@@ -8,6 +8,7 @@ using Vivim.Actors.Messaging;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Actors.Workers;
 

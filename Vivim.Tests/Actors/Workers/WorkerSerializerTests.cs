@@ -3,6 +3,7 @@ using Akka.Actor;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Actors.Workers;
 
@@ -53,7 +54,7 @@ public sealed class WorkerSerializerTests : SerializerTests
     [
         typeof(Job), typeof(Sign), typeof(Tunable), typeof(Management), typeof(TunedSetting),
         typeof(MessageForm), typeof(RetryPolicy), typeof(WorkerConfig), typeof(WorkerType), typeof(ScaleLimits), typeof(WorkerSettings),
-        typeof(WorkerHealth), typeof(WorkerMetrics), typeof(WorkerChange), typeof(TaskAttempt),
+        typeof(HealthResult), typeof(WorkerMetrics), typeof(WorkerChange), typeof(TaskAttempt),
         typeof(WorkerTask), typeof(TaskLease), typeof(Schedule), typeof(ScheduleState), typeof(IntervalTimes), typeof(CronTimes),
         typeof(TaskBookState), typeof(TaskLimits), typeof(TaskVerdict),
     ];
@@ -208,7 +209,7 @@ public sealed class WorkerSerializerTests : SerializerTests
             I64(),
             Text(),
             U64(),
-            new WorkerHealth(OneOf<HealthStatus>(), Text()),
+            new HealthResult(OneOf<HealthStatus>(), Text()),
             new WorkerMetrics(U64(), U64(), Int(), Int(), Span(), Span(), U64()),
             List(State),
             List(() => new WorkerChange(OneOf<WorkerState>(), OneOf<WorkerState>(), I64(), Text())))

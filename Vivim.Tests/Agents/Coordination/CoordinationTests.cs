@@ -1,13 +1,13 @@
 using System.Buffers.Binary;
 using System.Text;
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Loop;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Client;
+using Vivim.Extensions;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 

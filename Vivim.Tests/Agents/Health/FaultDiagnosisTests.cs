@@ -1,6 +1,7 @@
 using Vivim.Actors.Workers;
 using Vivim.Agents.Health;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Social.Messaging.Queries;
 using V1 = Vivim.Protocol.V1;
 

@@ -1,5 +1,6 @@
 using Vivim.Actors.Workers;
 using Vivim.Agents.Health;
+using Vivim.Extensions;
 
 namespace Vivim.Tests.Agents.Health;
 

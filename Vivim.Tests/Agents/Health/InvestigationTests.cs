@@ -10,6 +10,7 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Client;
+using Vivim.Extensions;
 using Vivim.Gateway;
 using Vivim.Gateway.Init;
 using Vivim.Protocol.Keys;

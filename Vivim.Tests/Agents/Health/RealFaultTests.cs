@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
 using System.Text.Json;
-using Vivim.Agents.Behaviors;
 using Vivim.Benchmarks.Drills;
+using Vivim.Extensions;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.V1;
 using Vivim.Social.Messaging.Entities;

@@ -1,5 +1,6 @@
 using Vivim.Actors.Workers;
 using Vivim.Agents.Health;
+using Vivim.Extensions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Agents.Health;

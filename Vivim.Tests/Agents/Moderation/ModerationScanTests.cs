@@ -1,6 +1,6 @@
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Moderation;
 using Vivim.Client;
+using Vivim.Extensions;
 using Vivim.Protocol.Content;
 
 namespace Vivim.Tests.Agents.Moderation;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Moderation;
 using Vivim.Client;
+using Vivim.Extensions;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
@@ -22,7 +22,7 @@ public sealed class ModerationToolsTests
         var lookups = 0;
         var watch = new LabelerWatch(["late"], FindDid, offers.Require<IFollowedLabelers>());
         await using var loops = new TestLoops(TimeProvider.System);
-        loops.Start(Vivim.Actors.Loops.Loop.Every(TimeSpan.FromMilliseconds(100), "watch", watch.FollowStarted));
+        loops.Start(Vivim.Extensions.Loop.Every(TimeSpan.FromMilliseconds(100), "watch", watch.FollowStarted));
         var author = await node.RegisterAsync();
         var post = await CommunityNode.PostAsync(author, "a scam");
 

@@ -1,7 +1,7 @@
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Behaviors;
 using Vivim.Agents.Reputation;
 using Vivim.Client;
+using Vivim.Extensions;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.SocialTools;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Tests.Agents.SocialTools;

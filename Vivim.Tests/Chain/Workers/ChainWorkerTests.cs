@@ -13,6 +13,7 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Sync;
 using Vivim.Chain.Workers;
+using Vivim.Extensions;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;

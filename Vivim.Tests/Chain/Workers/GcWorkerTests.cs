@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
-using Vivim.Actors.Workers;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Workers;
+using Vivim.Extensions;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Storage;

@@ -1,6 +1,6 @@
-using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Chain.Queries;
+using Vivim.Extensions;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;

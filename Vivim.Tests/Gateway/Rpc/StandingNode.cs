@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
-using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Gateway;
 
 namespace Vivim.Tests.Gateway.Rpc;
@@ -59,7 +58,7 @@ public sealed class StandingNode : IAsyncLifetime
         public override Task<ReadOnlyMemory<byte>> Receive(WorkerMessage message, CancellationToken cancellationToken) =>
             throw new InvalidOperationException("it answers nothing");
 
-        public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
-            Task.FromResult(new WorkerHealth(HealthStatus.Healthy, "stuck on purpose"));
+        public override Task<HealthResult> CheckHealth(CancellationToken cancellationToken) =>
+            Task.FromResult(new HealthResult(HealthStatus.Healthy, "stuck on purpose"));
     }
 }

@@ -4,6 +4,7 @@ using Akka.Actor.Dsl;
 using Vivim.Actors.Supervision;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Extensions;
 using Vivim.Tests.Agents;
 
 namespace Vivim.Tests.Gateway.Workers;

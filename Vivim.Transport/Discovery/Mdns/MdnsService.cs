@@ -3,7 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
+using Vivim.Extensions;
 using Vivim.Protocol.Encoding;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Libp2p;

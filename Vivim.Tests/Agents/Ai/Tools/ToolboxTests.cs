@@ -4,6 +4,7 @@ using Vivim.Actors.Dispatch;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Forms.V1;
+using Vivim.Extensions;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Errors;
 

@@ -8,6 +8,7 @@ using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Ai.Tables;
 using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Forms.V1;
+using Vivim.Extensions;
 using Vivim.Protocol.Errors;
 using Vivim.Tests.Actors;
 using Vivim.Tests.Actors.Messaging;

@@ -1,24 +1,25 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Json.Schema;
-using Vivim.Chain.Queries;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Agents.Ai.Tools;
+namespace Vivim.Extensions;
 
 /// <summary>Something that a model may have the node do.</summary>
 /// <param name="Arguments">A JSON Schema 2020-12 for the arguments.</param>
 /// <param name="Run">Takes the arguments and the idempotency key, and returns JSON.</param>
-internal sealed record Tool(
+public sealed record Tool(
     string Name, string Description, JsonElement Arguments, Func<JsonElement, string, CancellationToken, Task<string>> Run)
 {
+    /// <summary>The longest name that all providers take.</summary>
     public const int MaxNameLength = 64;
+
+    internal const int DefaultMaxJsonBytes = 64 << 10;
 
     /// <summary>A JSON Schema 2020-12 for the result. By default any JSON fits.</summary>
     public JsonElement Result { get; init; } = JsonElement.Parse("true");
 
     /// <summary>The most bytes of the arguments, and of the result.</summary>
-    public int MaxJsonBytes { get; init; } = Toolbox.MaxJsonBytes;
+    public int MaxJsonBytes { get; init; } = DefaultMaxJsonBytes;
 
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -66,21 +67,4 @@ internal sealed record Tool(
 
     /// <summary>Takes a call's arguments, and returns why it needs a person at every autonomy level, or null.</summary>
     public Func<JsonElement, string?>? FindApprovalReason { get; init; }
-
-    /// <summary>Each schema has a registry of its own, which fetches nothing.</summary>
-    /// <exception cref="JsonSchemaException">The schema is invalid.</exception>
-    public static JsonSchema Compile(JsonElement schema) =>
-        JsonSchema.Build(schema, new BuildOptions { Dialect = Dialect.Draft202012, SchemaRegistry = new() });
-
-    /// <summary>The tools that come with the node.</summary>
-    public static IEnumerable<Tool> BuiltIn(IChain chain, TimeProvider clock)
-    {
-        var none = JsonElement.Parse("""{"type":"object","properties":{},"additionalProperties":false}""");
-        yield return new("chain_status", "Returns the id of this network's chain, and its height.", none, (_, _, _) =>
-            Task.FromResult(JsonSerializer.Serialize(new { chainId = chain.Genesis.ChainId, height = chain.Blocks.Newest })))
-        { IsIdempotent = true, Effect = ToolEffect.None };
-        yield return new("current_time", "Returns the date and time in UTC.", none, (_, _, _) =>
-            Task.FromResult(JsonSerializer.Serialize(new { utc = clock.GetUtcNow().UtcDateTime })))
-        { IsIdempotent = true, Effect = ToolEffect.None };
-    }
 }

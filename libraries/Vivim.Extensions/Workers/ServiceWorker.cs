@@ -1,8 +1,4 @@
-using Vivim.Actors.Loops;
-using Vivim.Actors.Messaging;
-using Vivim.Actors.Tasks;
-
-namespace Vivim.Actors.Workers;
+namespace Vivim.Extensions;
 
 /// <summary>One attempt at a task.</summary>
 /// <param name="Key">Identifies the task's effect, and stays the same across attempts.</param>
@@ -12,11 +8,14 @@ namespace Vivim.Actors.Workers;
 /// <param name="Number">The attempt's number, counted from 1.</param>
 public sealed record TaskAttempt(string Key, ulong Incarnation, int Number, string Job, string Argument);
 
+/// <summary>Work that lasts only while one of the node's own services waits for it.</summary>
+internal sealed record WorkerCall(string Job, ReadOnlyMemory<byte> Request);
+
 /// <summary>A job throws this if it failed before having any effect. The task is retried even if the job is not idempotent.</summary>
 public sealed class NothingDoneException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>
-/// The logic of a worker, run by <see cref="WorkerActor"/>. An instance serves one incarnation: initialize, start, work, stop.
+/// The logic of a worker, which the node runs in a supervised, sharded actor. An instance serves one incarnation: initialize, start, work, stop.
 /// Calls are sequential unless stated otherwise.
 /// <see cref="CheckHealth"/> can overlap other calls, and <see cref="Receive"/> can overlap tasks.
 /// After a failure, <see cref="Stop"/> may be called while a job is still running. No call runs on an actor's thread.
@@ -71,8 +70,8 @@ public abstract class ServiceWorker
     /// Runs a call, and returns its answer. Calls overlap each other and everything else, within the worker's limits.
     /// </summary>
     /// <param name="emit">Streams output to the caller. Nothing slows it down, so the job must bound its output.</param>
-    public virtual Task<ReadOnlyMemory<byte>> Serve(
-        CallWorker request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>
+    internal virtual Task<ReadOnlyMemory<byte>> Serve(
+        WorkerCall request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>
         throw new NotSupportedException("it takes no calls");
 
     /// <summary>
@@ -84,8 +83,9 @@ public abstract class ServiceWorker
         ? Task.FromResult(message.Payload)
         : throw new NotSupportedException($"it knows no messages of type {message.Type}");
 
-    /// <summary>Checks the worker's health by exercising its real dependencies.</summary>
-    public abstract Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken);
+    /// <summary>Checks the worker's health by exercising its real dependencies. A failing loop shows without it.</summary>
+    public virtual Task<HealthResult> CheckHealth(CancellationToken cancellationToken) =>
+        Task.FromResult(new HealthResult(HealthStatus.Healthy, "running"));
 
     /// <summary>
     /// Restarts the components that the worker looks after, when an operator restarts the worker.

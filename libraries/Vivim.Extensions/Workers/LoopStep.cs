@@ -1,12 +1,11 @@
-
-namespace Vivim.Actors.Loops;
+namespace Vivim.Extensions;
 
 /// <summary>What a step can ask of its <see cref="Loop"/>. The default value runs a step by hand, without limits.</summary>
 public readonly struct LoopStep
 {
-    private readonly LoopRunner? runner;
+    private readonly ILoopRunner? runner;
 
-    internal LoopStep(LoopRunner runner, CancellationToken cancellation)
+    internal LoopStep(ILoopRunner runner, CancellationToken cancellation)
     {
         this.runner = runner;
         Cancellation = cancellation;
@@ -38,5 +37,5 @@ public readonly struct LoopStep
         (runner ?? throw new InvalidOperationException("only a running loop can fork")).Fork(key, work);
 
     /// <summary>Exports how many items wait for this loop.</summary>
-    public void ReportBacklog(long items) => runner?.Meter.Backlog = items;
+    public void ReportBacklog(long items) => runner?.ReportBacklog(items);
 }

@@ -1,4 +1,4 @@
-namespace Vivim.Actors.Messaging;
+namespace Vivim.Extensions;
 
 /// <summary>Determines the order in which a worker handles queued messages.</summary>
 public enum MessagePriority
@@ -7,9 +7,6 @@ public enum MessagePriority
     Normal,
     Low,
 }
-
-/// <summary>A message that travels on the bus. Each type has a wire form.</summary>
-internal interface IBusMessage;
 
 /// <summary>
 /// A message from one worker to one or more others.
@@ -36,7 +33,7 @@ public sealed record WorkerMessage(
     MessagePriority Priority,
     TimeSpan TimeToLive,
     string? CorrelationId,
-    DateTimeOffset Timestamp) : IBusMessage
+    DateTimeOffset Timestamp)
 {
     /// <summary>The recipient of a message addressed to many workers.</summary>
     public const string Everyone = "*";
@@ -67,12 +64,6 @@ public sealed record WorkerMessage(
     private static bool IsName(string text) => text.Length is > 0 and <= MaxName;
 }
 
-/// <summary>Asks a worker's inbox to reply with <see cref="Located"/>.</summary>
-internal sealed record Locate(string WorkerId) : IBusMessage;
-
-/// <summary>A reply whose sender is the worker's inbox.</summary>
-internal sealed record Located(string WorkerId) : IBusMessage;
-
 /// <summary>Why a worker has not answered a request.</summary>
 public enum RequestFailure
 {
@@ -97,9 +88,6 @@ public enum RequestFailure
     /// <summary>This node has too many pending requests. Retry later.</summary>
     Busy,
 }
-
-/// <summary>The answer to a request that was not carried out.</summary>
-internal sealed record RequestRefused(string CorrelationId, RequestFailure Failure, string Message) : IBusMessage;
 
 /// <summary>A request was not answered.</summary>
 public sealed class WorkerRequestException(RequestFailure failure, string message) : Exception(message)

@@ -1,14 +1,13 @@
 using Microsoft.Extensions.AI;
-using Vivim.Agents.Ai.Tools;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Agents.Behaviors;
+namespace Vivim.Extensions;
 
 /// <summary>
 /// What a kind of agent looks for, and the rules by which it decides without a model. Only its tools act.
 /// One instance serves all agents of its kind on a node, so it must be thread-safe.
 /// </summary>
-internal abstract class AgentBehavior
+public abstract class AgentBehavior
 {
     /// <summary>The value of an agent's setting <c>behavior</c>.</summary>
     public abstract string Name { get; }
@@ -24,7 +23,7 @@ internal abstract class AgentBehavior
 
     /// <summary>
     /// Creates tools that act as an agent, without any I/O. An operator can grant them to agents of other kinds.
-    /// A tool throws <see cref="Actors.Workers.NothingDoneException"/> if it is sure that it had no effect.
+    /// A tool throws <see cref="NothingDoneException"/> if it is sure that it had no effect.
     /// </summary>
     public virtual IEnumerable<Tool> CreateTools(AgentContext agent) => [];
 

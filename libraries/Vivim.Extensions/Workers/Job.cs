@@ -1,4 +1,6 @@
-namespace Vivim.Actors.Tasks;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Extensions;
 
 /// <summary>A named operation that a worker can run as a task.</summary>
 /// <param name="IsIdempotent">A second attempt with the same key does no harm. Otherwise an operator decides after a crash.</param>

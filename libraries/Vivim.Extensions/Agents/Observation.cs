@@ -1,10 +1,10 @@
 using Vivim.Protocol.V1;
 
-namespace Vivim.Agents.Behaviors;
+namespace Vivim.Extensions;
 
 /// <summary>What an agent has found in one cycle.</summary>
 /// <param name="Report">A few lines for operators. A changed report costs a write.</param>
-internal sealed record Observation(IReadOnlyList<AgentTask> Tasks, IReadOnlyList<string> Report)
+public sealed record Observation(IReadOnlyList<AgentTask> Tasks, IReadOnlyList<string> Report)
 {
     /// <summary>What the behavior wants to remember, such as a position in the chain's events. A few KiB at most.</summary>
     public string Cursor { get; init; } = "";

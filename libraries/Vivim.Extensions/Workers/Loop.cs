@@ -1,5 +1,4 @@
-
-namespace Vivim.Actors.Loops;
+namespace Vivim.Extensions;
 
 /// <summary>
 /// Background work that repeats one step under supervision (docs/internals/extending.md). A step that meets an outage
@@ -32,9 +31,3 @@ public sealed record Loop(string Name, Func<LoopStep, Task> Step)
         }
     }
 }
-
-/// <summary>The limits of one owner's loops.</summary>
-/// <param name="Timeout">How long a step may work without idling or yielding. Null for no limit.</param>
-/// <param name="Priority">The loops' weight when they compete for turns. Null if they need none.</param>
-/// <param name="MaxCpuPercent">The share of one processor's time, for the loops and their worker's tasks and calls.</param>
-public sealed record LoopLimits(TimeSpan? Timeout = null, int? Priority = null, int MaxCpuPercent = 100);

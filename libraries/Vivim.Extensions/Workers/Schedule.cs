@@ -1,6 +1,6 @@
 using Vivim.Protocol;
 
-namespace Vivim.Actors.Tasks;
+namespace Vivim.Extensions;
 
 /// <summary>How to handle runs that came due while the worker was unavailable. Several missed runs lead to at most one run.</summary>
 public enum MissedRuns

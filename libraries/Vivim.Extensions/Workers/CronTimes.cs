@@ -1,6 +1,6 @@
 using Cronos;
 
-namespace Vivim.Actors.Tasks;
+namespace Vivim.Extensions;
 
 /// <summary>The times of a five-field cron expression, in UTC: minute, hour, day of month, month, day of week.</summary>
 public sealed record CronTimes : ScheduleTimes

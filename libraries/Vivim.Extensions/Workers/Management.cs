@@ -1,6 +1,6 @@
-using Vivim.Actors.Tasks;
+using Vivim.Protocol.V1;
 
-namespace Vivim.Actors.Workers;
+namespace Vivim.Extensions;
 
 /// <summary>A figure of a worker's health. Lower is better.</summary>
 /// <param name="Name">In kebab case, with the unit.</param>
@@ -19,11 +19,11 @@ public sealed record Sign(string Name, double Value, double Limit)
     public const string MissingPeers = "missing-peers";
 }
 
-/// <summary>A limit of <see cref="WorkerConfig"/> that an agent may change, with its safe bounds.</summary>
+/// <summary>A limit of a worker that an agent may change, with its safe bounds.</summary>
 /// <param name="Name">As in the settings. A time is in milliseconds.</param>
 public sealed record Tunable(string Name, ulong Least, ulong Most)
 {
-    public static readonly Tunable Priority = new("priority", 1, WorkerConfig.MaxPriority);
+    public static readonly Tunable Priority = new("priority", 1, 10);
     public static readonly Tunable MaxCpuPercent = new("max-cpu-percent", 5, 100);
     public static readonly Tunable Timeout = new("timeout", 10_000, TimeSpan.MillisecondsPerDay);
 }

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Petabridge.Cmd.Cluster;
 using Petabridge.Cmd.Cluster.Sharding;
 using Petabridge.Cmd.Host;
-using Petabridge.Cmd.Remote;
 
 namespace Vivim.Gateway.Node;
 
@@ -18,7 +17,6 @@ internal static class PetabridgeHost
         var host = PetabridgeCmd.Get(system);
         host.RegisterCommandPalette(ClusterCommands.Instance);
         host.RegisterCommandPalette(ClusterShardingCommands.Instance);
-        host.RegisterCommandPalette(new RemoteCommands());
         host.Start();
     }
 }

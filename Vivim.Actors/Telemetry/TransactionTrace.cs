@@ -22,6 +22,14 @@ public static class TransactionTrace
     /// <summary>Whether this node makes spans at all.</summary>
     public static bool IsOn => Source.HasListeners();
 
+    /// <summary>
+    /// The traceparent of the current call or span, or empty if there is none. Without a tracer it is marked as not sampled,
+    /// regardless of the caller's flag.
+    /// </summary>
+    public static string Current => Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id }
+        ? IsOn ? id : Unsampled(id)
+        : "";
+
     /// <summary>Returns the current time as a span's start, or the default value if tracing is off.</summary>
     public static DateTimeOffset Begin() => IsOn ? DateTimeOffset.UtcNow : default;
 
@@ -31,10 +39,6 @@ public static class TransactionTrace
 
     /// <summary>Whether the trace is sampled for recording.</summary>
     public static bool IsSampled(string parent) => parent.Length == ParentLength && (parent[^1] & 1) == 1;
-
-    /// <summary>A traceparent with its sampled flag cleared.</summary>
-    public static string Unsampled(string parent) =>
-        parent.Length == ParentLength ? string.Concat(parent.AsSpan(0, ParentLength - 2), "00") : "";
 
     /// <summary>The id of the call that the trace began with; empty without a trace.</summary>
     public static string CorrelationOf(string parent) => parent.Length == ParentLength ? parent.Substring(TraceIdStart, TraceIdLength) : "";
@@ -56,4 +60,8 @@ public static class TransactionTrace
             Activity.Current = around;
         }
     }
+
+    /// <summary>A traceparent with its sampled flag cleared.</summary>
+    private static string Unsampled(string parent) =>
+        parent.Length == ParentLength ? string.Concat(parent.AsSpan(0, ParentLength - 2), "00") : "";
 }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Actors.Telemetry;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Execution;
@@ -85,7 +86,7 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
     /// </exception>
     public async Task<ReceiptCode> Submit(TransactionEnvelope envelope, CancellationToken cancellation)
     {
-        var outcomes = await chain.Submissions.Submit(Caller, [envelope], trace: "", cancellation);
+        var outcomes = await chain.Submissions.Submit(Caller, [envelope], TransactionTrace.Current, cancellation);
         var outcome = outcomes[0] ?? throw ErrorReason.OutcomeUnknown.Because();
         if (outcome.Refusal is { } refusal) throw chain.Submissions.Explain(refusal);
 
@@ -138,7 +139,8 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
         var codes = new ReceiptCode[actions.Count];
 
         // Each transaction is submitted again below, which reports any refusal.
-        await chain.Submissions.Submit(Caller, [.. envelopes.Take(Submissions.MaxBatch)], trace: "", cancellation);
+        await chain.Submissions.Submit(
+            Caller, [.. envelopes.Take(Submissions.MaxBatch)], TransactionTrace.Current, cancellation);
         foreach (var (i, envelope) in envelopes.Index())
         {
             try

@@ -1,5 +1,7 @@
 using System.Data.Common;
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Vivim.Agents.Ai.Telemetry;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
@@ -36,13 +38,14 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
 
             // An outage can leave many tasks to begin again, and each would cost a write here.
             if (due.BeginsTask() && due.HasValidApproval(runtime.Clock.GetUtcNow().ToUnixTimeMilliseconds())) continue;
-            if (await Run(due.Id) is { } decision) finished.Add(decision);
+            var trace = await new TaskTraces(runtime).Resume(due, cancellation);
+            if (await Run(due.Id, trace) is { } decision) finished.Add(decision);
         }
 
         return finished;
     }
 
-    private async Task<Decision?> Run(long id)
+    private async Task<Decision?> Run(long id, ActivityContext? trace)
     {
         Decision? attempt = null;
         var outcome = new AttemptOutcome(AttemptEnd.NotBegun, "the database was away");
@@ -50,7 +53,7 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
         {
             // The start may be stored although its commit fails.
             if (await runtime.Store.Write(tables => attempt = TryStart(tables, id)) is not { } started) return null;
-            outcome = await new ToolAttempt(runtime, Agent, started, undo => KeepUndo(started, undo)).Run();
+            outcome = await CallTool(started, trace);
             return await runtime.Store.Write(tables => Finish(tables, started, outcome));
         }
         catch (DbException) when (attempt is { } open)
@@ -59,6 +62,16 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
             runtime.UnloggedOutcomes[Agent.Name] = tables => IsUnsettled(tables, open) ? Finish(tables, open, outcome) : null;
             throw;
         }
+    }
+
+    private async Task<AttemptOutcome> CallTool(Decision started, ActivityContext? trace)
+    {
+        using var span = AiSpan.Start("decision run", trace)
+            ?.Set("gen_ai.agent.name", Agent.Name)
+            .Set("vivim.decision", started.Id);
+        var outcome = await new ToolAttempt(runtime, Agent, started, undo => KeepUndo(started, undo)).Run();
+        if (outcome.End != AttemptEnd.Done) span?.Fail(UpperSnakeCase.Of($"{outcome.End}"));
+        return outcome;
     }
 
     /// <summary>

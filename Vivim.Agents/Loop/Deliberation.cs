@@ -1,5 +1,7 @@
 using System.Data.Common;
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Vivim.Agents.Ai.Telemetry;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Forms.V1;
@@ -7,6 +9,7 @@ using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Extensions;
+using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
@@ -16,6 +19,7 @@ namespace Vivim.Agents.Loop;
 internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Incarnation incarnation)
 {
     private readonly DecisionRecorder recorder = new(runtime.Store, runtime.Registry, incarnation);
+    private readonly TaskTraces traces = new(runtime);
 
     private AgentProfile Agent => incarnation.Agent;
 
@@ -33,7 +37,8 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
             if (earlier is null && Agent.Definition.Level == AutonomyLevel.Manual) return await recorder.AskToBegin(item);
         }
 
-        var decisions = await recorder.Record(item, await Propose(item.Task, earlier, cancellation));
+        var trace = await traces.BeginStep(Agent.Name, item.Task, isFirst: earlier is null, cancellation);
+        var decisions = await recorder.Record(item, await Propose(item.Task, earlier, trace, cancellation));
         foreach (var vote in decisions.SelectMany(decision => decision.Votes)) runtime.Region.Wake(vote.Agent);
         return decisions;
     }
@@ -76,7 +81,8 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
     private async Task<Ballot?> FormOpinion(Decision decision, CancellationToken cancellation)
     {
         if (decision.Agent == Agent.Name) return new Ballot(Agent.Name, Approves: true, "it is the proposer");
-        var verdict = await Propose(decision.Task, earlier: null, cancellation);
+        var trace = await traces.Resume(decision, cancellation);
+        var verdict = await Propose(decision.Task, earlier: null, trace, cancellation);
         if (verdict.IsOpen) return null;
         var proposals = verdict.Proposals;
         if (proposals.Where(proposal => proposal.Refusal is not null).ToList() is { Count: > 0 } refused)
@@ -94,10 +100,29 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
             && (own.Confidence > AutonomyCore.ConfidenceThreshold || own.Confidence >= decision.Confidence);
     }
 
+    private async Task<Verdict> Propose(
+        AgentTask task, Transcript? earlier, ActivityContext? trace, CancellationToken cancellation)
+    {
+        using var span = AiSpan.StartOperation("invoke_agent", Agent.Name, trace)
+            ?.Set("gen_ai.agent.name", Agent.Name)
+            .Set("vivim.capability", task.Capability);
+        try
+        {
+            var verdict = await Reason(task, earlier, cancellation);
+            if (verdict.Failure is { } failure) span?.Fail(UpperSnakeCase.Of($"{failure.Kind}"));
+            return verdict;
+        }
+        catch (Exception e)
+        {
+            span?.Fail(e);
+            throw;
+        }
+    }
+
     /// <summary>
     /// A task that can never be decided is refused or left to a person, so that it does not block those behind it.
     /// </summary>
-    private async Task<Verdict> Propose(AgentTask task, Transcript? earlier, CancellationToken cancellation)
+    private async Task<Verdict> Reason(AgentTask task, Transcript? earlier, CancellationToken cancellation)
     {
         using var stop = runtime.Guard.CancelOnStop(Agent.Name, cancellation);
         try

@@ -133,8 +133,10 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
     public List<Decision> ListOpen(string agent) => Select($"{IsOpen} AND d.agent = @p0", agent);
 
     /// <summary>Finds an agent's newest decision of a task.</summary>
-    public Decision? FindLatest(string agent, string task) =>
-        Select("id = (SELECT max(id) FROM agent_decision WHERE task = @p0 AND agent = @p1)", task, agent).FirstOrDefault();
+    /// <param name="before">Only lower ids count.</param>
+    public Decision? FindLatest(string agent, string task, long before = long.MaxValue) => Select(
+        "id = (SELECT max(id) FROM agent_decision WHERE task = @p0 AND agent = @p1 AND id < @p2)",
+        task, agent, before).FirstOrDefault();
 
     public Decision? FindOldestOpen() =>
         Select($"id IN (SELECT id FROM agent_decision WHERE {IsOpen}) ORDER BY id LIMIT 1").FirstOrDefault();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Vivim.Agents.Persistence;
+using Vivim.Chain.Queries;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Runtime;
@@ -10,6 +11,7 @@ namespace Vivim.Agents.Runtime;
 internal sealed record AgentRuntime(
     string NodeName,
     string ChainId,
+    BlockQueries Blocks,
     AgentRegistry Registry,
     AgentStore Store,
     AgentKeys Keys,

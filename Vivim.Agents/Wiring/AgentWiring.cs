@@ -114,6 +114,7 @@ internal sealed class AgentWiring
     private AgentRuntime CreateRuntime(AgentStore store, ScoreQueries scores) => new(
         node.Cluster.NodeName,
         chain.Genesis.ChainId,
+        chain.Blocks,
         new AgentRegistry([]) { GetScore = scores.GetLatest },
         store,
         node.Own(new AgentKeys(store, new MasterKeys(node.Settings), ai.Ledger)),

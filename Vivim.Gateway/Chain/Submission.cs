@@ -3,11 +3,11 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using Grpc.Core;
 using Vivim.Actors.Stores;
+using Vivim.Actors.Telemetry;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
-using Vivim.Gateway.Telemetry;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
@@ -26,7 +26,7 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
     private const int BatchesUnderWay = 16;
 
     // Taken in the call itself: what a stream does runs elsewhere.
-    private readonly string trace = Correlation.TraceParent;
+    private readonly string trace = TransactionTrace.Current;
 
     private static readonly TimeSpan GroupingDelay = TimeSpan.FromMilliseconds(5);
 

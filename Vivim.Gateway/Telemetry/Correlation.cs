@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Vivim.Actors.Telemetry;
 
 namespace Vivim.Gateway.Telemetry;
 
@@ -14,14 +13,6 @@ internal static class Correlation
 
     /// <summary>Of the call under way; empty where there is none.</summary>
     public static string Id => Activity.Current?.TraceId.ToHexString() ?? "";
-
-    /// <summary>
-    /// The W3C traceparent of the current call, or empty if there is none. Without a tracer it is marked as not sampled, regardless of the
-    /// caller's flag.
-    /// </summary>
-    public static string TraceParent => Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id }
-        ? TransactionTrace.IsOn ? id : TransactionTrace.Unsampled(id)
-        : "";
 
     /// <summary>Reads of a caller's trace its id alone.</summary>
     public static void AddCorrelation(this IServiceCollection services) =>

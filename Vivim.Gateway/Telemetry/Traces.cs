@@ -4,6 +4,7 @@ using OpenTelemetry.Exporter;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Vivim.Actors.Telemetry;
+using Vivim.Agents.Ai.Telemetry;
 using Vivim.Gateway.Configuration;
 using Vivim.Protocol;
 
@@ -31,7 +32,7 @@ internal static class Traces
             .AddService(Service, serviceVersion: ProgramVersion.Full, serviceInstanceId: settings.Cluster.NodeName))
             .SetSampler(new ParentBasedSampler(ratio, remoteParentSampled: ratio, remoteParentNotSampled: ratio))
             .AddAspNetCoreInstrumentation(server => server.Filter = static context => IsCall(context.Request.Path))
-            .AddSource(TransactionTrace.SourceName)
+            .AddSource(TransactionTrace.SourceName, AiSpan.SourceName)
             .AddProcessor(provider => new BatchActivityExportProcessor(
                 new TraceExporter(otlp, provider.GetRequiredService<ILogger<TraceExporter>>()), MaxWaiting)));
     }

@@ -96,6 +96,7 @@ internal sealed class Attempt : IAsyncDisposable
         var outcome = Failure is null || Progress.Usage is not null
             ? Reservations.Answered(Call, route.Price, Progress.Usage, Progress.ServiceTier)
             : Reservations.Ended(Call, ChoosePhase(Failure), Failure.Refusal.Reason.Name);
+        AttemptTrace.Record(outcome, Exchange, Failure, took);
         var payer = await context.Reservations.Settle(outcome);
         await context.Gate.Record(order, [outcome]);
         if (order.OnSettled is { } onSettled) await onSettled(outcome);

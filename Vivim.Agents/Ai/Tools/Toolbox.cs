@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 using Microsoft.SemanticKernel;
+using Vivim.Agents.Ai.Telemetry;
 using Vivim.Agents.Forms.V1;
 using Vivim.Extensions;
 using Vivim.Protocol.Errors;
@@ -61,9 +62,9 @@ internal sealed class Toolbox
         try
         {
             var arguments = new KernelArguments { ["job"] = job, ["key"] = key, ["permit"] = permit };
-            var result = await kernel.Value.InvokeAsync<string>(Plugin, Require(name).Name, arguments, cancellation);
+            var result = await RunInSpan(Require(name), arguments, cancellation);
             log.LogInformation("the tool {Tool} has run for {Caller}", name, job.Caller);
-            return result!;
+            return result;
         }
         catch (CallRefusedException refusal)
         {
@@ -90,6 +91,20 @@ internal sealed class Toolbox
 
     private static JsonElement Checked(string json, Tool tool, JsonElement schema, string what, ErrorReason otherwise) =>
         ToolJson.Parse(json, ToolJson.Compile(schema), tool.MaxJsonBytes, what, otherwise);
+
+    private async Task<string> RunInSpan(Tool tool, KernelArguments arguments, CancellationToken cancellation)
+    {
+        using var span = AiSpan.StartOperation("execute_tool", tool.Name)?.Set("gen_ai.tool.name", tool.Name);
+        try
+        {
+            return (await kernel.Value.InvokeAsync<string>(Plugin, tool.Name, arguments, cancellation))!;
+        }
+        catch (Exception e)
+        {
+            span?.Fail(e);
+            throw;
+        }
+    }
 
     private Kernel CreateKernel()
     {

@@ -49,8 +49,8 @@ public sealed class AiSpan : IDisposable
 
         // The current span would adopt a root.
         if (parent is not null) Activity.Current = null;
-        var activity = Source.StartActivity(SourceName, kind, parent ?? default, startTime: start);
-        return activity is null ? null : new AiSpan(activity, name);
+        var started = Source.StartActivity(SourceName, kind, parent ?? default, startTime: start);
+        return started is null ? null : new AiSpan(started, name);
     }
 
     /// <summary>Starts a span of OpenTelemetry's conventions for generative AI.</summary>

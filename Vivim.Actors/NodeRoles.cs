@@ -11,6 +11,21 @@ public static class NodeRoles
     public const string Node = "node";
 
     private const string HostPrefix = "host-";
+    private const string WorkerPrefix = "worker-";
+    private const string ExtensionPrefix = "extension-";
+
+    /// <summary>A node has this role for each extension that it has loaded.</summary>
+    public static string Extension(string name) => ExtensionPrefix + name;
+
+    /// <summary>Whether a role is that of an extension.</summary>
+    public static bool IsExtension(string role) => role.StartsWith(ExtensionPrefix, StringComparison.Ordinal);
+
+    /// <summary>A node has this role for each worker of such an extension, so that the others know that worker too.</summary>
+    public static string Worker(string id) => WorkerPrefix + id;
+
+    /// <summary>The ids of the workers that these roles name.</summary>
+    public static IEnumerable<string> WorkersIn(IEnumerable<string> roles) =>
+        roles.Where(role => role.StartsWith(WorkerPrefix, StringComparison.Ordinal)).Select(role => role[WorkerPrefix.Length..]);
 
     /// <summary>The role by which host-bound workers find the node of this name.</summary>
     public static string Host(string name) => HostPrefix + name;

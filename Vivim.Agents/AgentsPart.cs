@@ -12,6 +12,7 @@ using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Catalog;
+using Vivim.Agents.Extending;
 using Vivim.Agents.Grants;
 using Vivim.Agents.Health;
 using Vivim.Agents.Moderation;
@@ -22,7 +23,6 @@ using Vivim.Agents.SocialTools;
 using Vivim.Agents.Wiring;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Trust.Queries;
-using Vivim.Extensions;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Social.LinkCards;
@@ -38,7 +38,8 @@ namespace Vivim.Agents;
 /// The autonomous agents, and the delegates of people's grants, as a part of a node (docs/guides/agents.md). It follows
 /// <see cref="AiPart"/>. This class orders the stages, and hands the offers of other parts to the pieces in Wiring.
 /// </summary>
-public sealed class AgentsPart : INodePart
+/// <param name="extensions">Those whose behaviors and tools it hosts.</param>
+public sealed class AgentsPart(IReadOnlyList<ExtensionPlan> extensions) : INodePart
 {
     /// <inheritdoc/>
     public PartDeclaration Declaration { get; } = new("agents")
@@ -51,7 +52,7 @@ public sealed class AgentsPart : INodePart
     /// <inheritdoc/>
     public void CheckSettings(SettingsReader settings)
     {
-        AgentsSettings.From(settings);
+        AgentsSettings.From(settings, extensions);
         GrantSettings.From(settings);
         ModerationSettings.From(settings);
         ReputationSettings.From(settings);
@@ -62,7 +63,8 @@ public sealed class AgentsPart : INodePart
     public async IAsyncEnumerable<NodeStage> Start(
         PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var settings = AgentsSettings.From(node.Settings);
+        var settings = AgentsSettings.From(node.Settings, extensions);
+        var toolNames = settings.Definitions.LoadTools();
         var offers = node.Offers;
 
         yield return NodeStage.Stores;
@@ -89,8 +91,9 @@ public sealed class AgentsPart : INodePart
         var chain = offers.Require<IChain>();
         var social = GetSocialAccess(offers);
         var ai = GetAiAccess(offers);
-        var behaviors = StartBehaviors(node, store, chain, social.Posts);
-        var agents = new AgentWiring(node, settings, store, chain, offers.Require<ScoreQueries>(), social, ai, behaviors);
+        var repertoire = StartBehaviors(node, store, chain, social.Posts);
+        foreach (var plan in extensions) repertoire.Add(plan, ExtensionNode.Of(plan, node), toolNames);
+        var agents = new AgentWiring(node, settings, store, chain, offers.Require<ScoreQueries>(), social, ai, repertoire);
         await agents.Load(labelers, cancellation);
         var grants = new GrantWiring(node, agents, chain, ai.Models);
         offers.Add(agents.Runtime);
@@ -119,7 +122,7 @@ public sealed class AgentsPart : INodePart
         offers.Require<ApiKeys>(),
         offers.Require<KeyLedger>());
 
-    private static AgentBehavior[] StartBehaviors(PartContext node, AgentStore store, IChain chain, IPostIndex posts)
+    private static Repertoire StartBehaviors(PartContext node, AgentStore store, IChain chain, IPostIndex posts)
     {
         var offers = node.Offers;
         var builtIn = new BuiltInAgents(node, store, chain);
@@ -128,11 +131,11 @@ public sealed class AgentsPart : INodePart
         var health = new HealthWiring(node, store, chain, offers.Require<IValidatorKeys>());
         offers.Add(health.Incidents);
         health.Serve(offers.Require<INodeStorage>(), offers.Require<IDeliveries>(), offers.Find<NodePeers>());
-        return
-        [
-            health.CreateBehavior(offers.Require<IExpectedNodes>()),
-            builtIn.CreateModeration(posts, offers.Require<IContentReview>(), reputation, offers.Require<Embedder>()),
-            new ReputationBehavior(chain, reputation, node.Clock),
-        ];
+        var networkHealth = health.CreateBehavior(offers.Require<IExpectedNodes>());
+        var moderation = builtIn.CreateModeration(posts, offers.Require<IContentReview>(), reputation, offers.Require<Embedder>());
+        var repertoire = new Repertoire();
+        repertoire.Add(NetworkHealthBehavior.BehaviorName, networkHealth, networkHealth.CreateTools);
+        repertoire.Add(ModerationBehavior.BehaviorName, moderation, moderation.CreateTools);
+        return repertoire;
     }
 }

@@ -41,17 +41,17 @@ internal static class GatewayHost
 
     /// <summary>Runs a node.</summary>
     /// <returns>The exit code: 0 after a stop that was asked for, 1 when the node could not start or go on.</returns>
-    public static async Task<int> Run(NodeSettings settings)
+    public static async Task<int> Run(NodeSettings settings, IReadOnlyList<Wing> wings)
     {
-        if (await Serve(settings) is not { } fault) return 0;
+        if (await Serve(settings, wings) is not { } fault) return 0;
         await NodeConsole.Fail(fault);
         return Failed;
     }
 
     /// <returns>Why the node could not start or go on; null after a stop that was asked for. The log has ended by then.</returns>
-    private static async Task<string?> Serve(NodeSettings settings)
+    private static async Task<string?> Serve(NodeSettings settings, IReadOnlyList<Wing> wings)
     {
-        await using var app = Build(settings, Wing.All);
+        await using var app = Build(settings, wings);
         try
         {
             await app.StartAsync();

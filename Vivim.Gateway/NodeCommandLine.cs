@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Gateway.Configuration;
+using Vivim.Gateway.Extending;
 using Vivim.Gateway.Health;
 using Vivim.Gateway.Init;
 using Vivim.Gateway.Logging;
@@ -15,8 +16,6 @@ namespace Vivim.Gateway;
 /// <summary>The commands and options of the node's program, which <c>vivim node</c> and <c>vivim config</c> run.</summary>
 internal sealed class NodeCommandLine
 {
-    private readonly List<INodePart> parts = [.. Wing.All.Select(wing => wing.Part)];
-
     private readonly Option<string?> config =
         CreateOption("--config", "FILE", "HOCON file with settings that differ from hocon/vivim.conf");
 
@@ -33,7 +32,11 @@ internal sealed class NodeCommandLine
         ["network"] = CreateOption("--network", "FOLDER", "Folder of the genesis and the keys that the nodes of a cluster share"),
         ["workers.backup.directory"] = CreateOption(
             "--backups", "FOLDER", "Folder of the backups and their log, preferably on another disk; by default beside the data folder"),
+        [ExtensionFolder.Key] = CreateOption("--extensions", "FOLDER", "Folder with one subfolder for each extension"),
     };
+
+    /// <summary>Known once the settings have named the folder of the extensions.</summary>
+    private List<Wing> wings = [];
 
     public NodeCommandLine()
     {
@@ -44,7 +47,7 @@ internal sealed class NodeCommandLine
             config, BuildInit(), BuildHealthCheck(), BuildConfig(),
         };
         foreach (var option in overrides.Values) Root.Options.Add(option);
-        Root.SetAction((arguments, _) => RunWithSettings(arguments, GatewayHost.Run));
+        Root.SetAction((arguments, _) => RunWithSettings(arguments, settings => GatewayHost.Run(settings, wings)));
     }
 
     public RootCommand Root { get; }
@@ -86,14 +89,14 @@ internal sealed class NodeCommandLine
             if (arguments.GetValue(options.RecoverValidator))
             {
                 var absent = arguments.GetValue(options.WithoutValidator) ?? [];
-                return await RecoverCommand.Run(settings, arguments.GetValue(options.AcceptRisk), absent);
+                return await RecoverCommand.Run(settings, wings, arguments.GetValue(options.AcceptRisk), absent);
             }
 
             NodeConsole.Write(
                 arguments.GetValue(options.AddValidator) ? await NetworkInit.AddValidator(settings)
                 : arguments.GetValue(options.RetireValidator) is { } retired ? await NetworkInit.RetireValidator(settings, retired)
                 : arguments.GetValue(options.KeysOnly) ? await NetworkInit.PrepareKeys(settings)
-                : await NetworkInit.Run(settings, parts, TimeProvider.System, cancellation));
+                : await NetworkInit.Run(settings, settings.Parts, TimeProvider.System, cancellation));
             return 0;
         }));
         return init;
@@ -160,12 +163,11 @@ internal sealed class NodeCommandLine
             if (arguments.GetValue(option) is { } value) given[key] = value;
         }
 
-        var reference = Path.Combine(AppContext.BaseDirectory, "hocon", "vivim.conf");
-        var defaults = parts.Select(part => part.Declaration.Defaults).OfType<string>();
         var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => $"{variable.Key}", variable => $"{variable.Value}", StringComparer.Ordinal);
         var file = arguments.GetValue(config);
         if (file is not null && !File.Exists(file)) file = HomePath.Expand(file, environment.GetValueOrDefault("HOME"));
-        return NodeSettings.From(new SettingsReader(reference, file, environment, given, defaults), parts);
+        wings = Wing.ListAll(ExtensionFolder.Load(SettingsReader.Peek(ExtensionFolder.Key, file, environment, given)));
+        return NodeSettings.Read(wings.ConvertAll(wing => wing.Part), file, environment, given);
     }
 }

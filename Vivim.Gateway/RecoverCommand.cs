@@ -19,7 +19,8 @@ internal static class RecoverCommand
     /// <param name="excluded">The did:keys of other validators whose answers are not awaited.</param>
     /// <returns>The exit code.</returns>
     /// <exception cref="StartException">The recovery has failed or is refused.</exception>
-    public static async Task<int> Run(NodeSettings settings, bool acceptsRisk, IEnumerable<string> excluded)
+    public static async Task<int> Run(
+        NodeSettings settings, IReadOnlyList<Wing> wings, bool acceptsRisk, IEnumerable<string> excluded)
     {
         var options = new RecoveryOptions(acceptsRisk, [.. excluded.Select(ParseKey)]);
         var genesis = SharedNetwork.RequireValidators(settings.Reader);
@@ -31,7 +32,7 @@ internal static class RecoverCommand
 
         // A node's routine lines would bury what the operator has to read.
         var quiet = settings.LogLevel == "INFO" ? settings with { LogLevel = "WARNING" } : settings;
-        await using var app = GatewayHost.Build(quiet, Wing.All);
+        await using var app = GatewayHost.Build(quiet, wings);
         await using var host = app.Services.GetRequiredService<NodeHost>();
         try
         {

@@ -159,7 +159,7 @@ public sealed class SocialPart : INodePart
         if (!node.Cluster.IsAlone) node.StartLoop(releases.ForgetLoop);
         node.StartLoop(new DocumentSettlement(chain, posts, store, stores, content.Arrived).Loop);
         node.StartLoop(new ProfileHistory(chain, posts, store).Loop);
-        node.AddWorkers(new WorkerType(stores.Settings.Pins, Partitions: 1, _ => new PinWorker(stores, releases.Release)));
+        node.Offers.Add(new PinUpkeep(stores, releases.Release));
         node.AddWorkers(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.AddWorkers(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));
         node.AddWorkers(new WorkerType(settings.Texts, 0, _ => new ProjectionWorker(texts)));

@@ -29,14 +29,14 @@ public sealed class NodeTables(PartContext node)
         node.StorageParts.Add(new StoragePart(tables.Name, bound ?? tables.Bound)
         {
             Paths = shared is null ? [path] : [],
-            SharedTables = shared is null ? [] : tables.ListTables(),
+            SharedTables = shared is null ? [] : tables.SharedSchema.ListTables(),
             Store = store,
         });
         if (tables.Export is not { } export) return store;
         node.Backup.Include(export, store.Connect());
         node.Backup.Logged.Add(export.ToLogged(store.Connect(), store.Writer));
         if (shared is not null) sharedTables.Add((export, shared));
-        imports.Add(() => Import(export, store.Writer, adjustRestored));
+        imports.Add(() => Import(export, store.Writer, adjustRestored, tables.IsImportedByAnyNode));
         return store;
     }
 
@@ -92,12 +92,13 @@ public sealed class NodeTables(PartContext node)
     private SharedDatabase? OpenShared(SharedSchema schema) =>
         node.Pools is { } pools ? new SharedDatabase(pools.Get(ConnectionPool.Tables), schema) : null;
 
-    private void Import(TableExport export, SqlDatabase target, Action<Sql>? adjust)
+    private void Import(TableExport export, SqlDatabase target, Action<Sql>? adjust, bool isByAnyNode = false)
     {
         var path = node.Folder.PathOf(export.File);
         if (!File.Exists(path)) return;
         var log = node.Loggers.CreateLogger<TableExport>();
-        if (node.IsFounder && export.TryImport(node.Folder.FullPath, target, adjust, node.Stopping))
+        var mayImport = node.IsFounder || isByAnyNode;
+        if (mayImport && export.TryImport(node.Folder.FullPath, target, adjust, node.Stopping))
         {
             log.LogInformation("{File} is imported", path);
         }
@@ -106,7 +107,7 @@ public sealed class NodeTables(PartContext node)
             log.LogWarning(
                 "{File} is deleted without an import, because {Cause}. The backup still has it: see docs/operations/backup.md",
                 path,
-                node.IsFounder ? "its tables already have rows" : "the cluster was already running");
+                mayImport ? "its tables already have rows" : "the cluster was already running");
         }
 
         // A later start must not bring back rows that have been deleted since.

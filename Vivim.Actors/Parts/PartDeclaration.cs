@@ -30,6 +30,9 @@ public sealed record PartDeclaration(string Name)
     /// <summary>The part's shard regions. Remoting lets other members reach only regions that are declared.</summary>
     public IReadOnlyList<string> Regions { get; init; } = [];
 
+    /// <summary>The roles by which a cluster finds the nodes that have the part, if not all do.</summary>
+    public IReadOnlyList<string> Roles { get; init; } = [];
+
     /// <summary>HOCON for the actor system, such as the part's dispatchers.</summary>
     public string ActorSettings { get; init; } = "";
 }

@@ -104,6 +104,29 @@ public sealed class SettingsReader
     private IEnumerable<string> SecretKeys =>
         values.Keys.Where(key => key.EndsWith(SecretFile, StringComparison.Ordinal)).Select(key => key[..^SecretFile.Length]);
 
+    /// <summary>Reads one setting from the same sources, before the parts are known that define the other keys.</summary>
+    /// <returns>Empty if the operator has not given it.</returns>
+    /// <exception cref="SettingsException">The file cannot be read.</exception>
+    public static string Peek(
+        string key,
+        string? operatorFile,
+        IReadOnlyDictionary<string, string> environment,
+        IReadOnlyDictionary<string, string> commandLine)
+    {
+        var inFile = operatorFile is null ? null : SettingsFile.Read(operatorFile, environment).Find(setting => setting.Key == key);
+        var value = commandLine.GetValueOrDefault(key)
+            ?? (environment.ContainsKey(Variable(key)) ? ReadVariable(environment, Variable(key)) : inFile?.Value);
+        return HomePath.Expand(value ?? "", FindHome(environment));
+    }
+
+    /// <summary>Returns a part's defaults, if they can be read.</summary>
+    /// <exception cref="SettingsException">They are no valid HOCON.</exception>
+    public static string CheckDefaults(string hocon)
+    {
+        SettingsFile.Parse(PartSource, hocon, new Dictionary<string, string>());
+        return hocon;
+    }
+
     /// <summary>Returns the raw value.</summary>
     /// <exception cref="SettingsException">The value is a list.</exception>
     public string Text(string key) =>
@@ -127,7 +150,7 @@ public sealed class SettingsReader
     public string Secret(string key)
     {
         var file = values[key + SecretFile];
-        if (file.Length == 0) return ReadVariable(Variable(key));
+        if (file.Length == 0) return ReadVariable(environment, Variable(key));
         try
         {
             return PastedText.Trim(RegularFile.ReadSecret(file));
@@ -229,7 +252,7 @@ public sealed class SettingsReader
     }
 
     /// <summary>False if a worker type inherits this setting from the defaults.</summary>
-    internal bool IsGiven(string key) => sources.ContainsKey(key);
+    public bool IsGiven(string key) => sources.ContainsKey(key);
 
     /// <summary>Whether a setting's value is no default.</summary>
     public bool IsOperators(string key) =>
@@ -287,13 +310,16 @@ public sealed class SettingsReader
         var secrets = SecretKeys.Select(Variable).ToHashSet();
         foreach (var variable in given.Except(ClientVariables).Order(StringComparer.Ordinal))
         {
-            var value = ReadVariable(variable);
+            var value = ReadVariable(environment, variable);
             if (secrets.Contains(variable)) continue;
             Set(keys.GetValueOrDefault(variable) ?? throw Unknown(variable), value, SourceOfVariable(variable));
         }
     }
 
-    private string ReadVariable(string name)
+    private static string? FindHome(IReadOnlyDictionary<string, string> environment) =>
+        environment.GetValueOrDefault("HOME") ?? environment.GetValueOrDefault("USERPROFILE");
+
+    private static string ReadVariable(IReadOnlyDictionary<string, string> environment, string name)
     {
         try
         {
@@ -340,8 +366,7 @@ public sealed class SettingsReader
     /// </summary>
     private string ExpandHome(string key, string value)
     {
-        var home = environment.GetValueOrDefault("HOME") ?? environment.GetValueOrDefault("USERPROFILE");
-        var expanded = HomePath.Expand(value, home);
+        var expanded = HomePath.Expand(value, FindHome(environment));
         if (expanded == value || !Path.Exists(value)) return expanded;
         warnings.Add($"{Root}.{key} names {Path.GetFullPath(value)}, because that exists: move it to {expanded}");
         return value;

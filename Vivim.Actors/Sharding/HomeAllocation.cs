@@ -22,6 +22,9 @@ public sealed class HomeAllocation(Cluster cluster, Func<string, string?> roleOf
     /// <summary>Whether a shard works only on its home. Such shards move together, since that interrupts no work.</summary>
     public Func<string, bool> IsBound { get; init; } = _ => false;
 
+    /// <summary>The roles without which a member cannot do a shard's work. They count before all else.</summary>
+    public Func<string, IEnumerable<string>> NeededRoles { get; init; } = _ => [];
+
     public Task<IActorRef> AllocateShard(
         IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
         Task.FromResult(Place(shardId, currentShardAllocations.Keys) ?? requester);
@@ -43,8 +46,10 @@ public sealed class HomeAllocation(Cluster cluster, Func<string, string?> roleOf
     {
         if (roleOf(shard) is not { } role) return null;
         var members = Up();
-        return regions.OrderByDescending(region =>
-            members.TryGetValue(AddressOf(region), out var member) ? (member.HasRole(role) ? 2 : 1) : 0)
+        var needed = NeededRoles(shard).ToList();
+        var able = regions.Where(region => members.GetValueOrDefault(AddressOf(region))?.Roles.IsSupersetOf(needed) == true).ToList();
+        return (able.Count > 0 ? able : regions)
+            .OrderByDescending(region => members.TryGetValue(AddressOf(region), out var member) ? (member.HasRole(role) ? 2 : 1) : 0)
             .ThenByDescending(region => members.GetValueOrDefault(AddressOf(region))?.AppVersion ?? AppVersion.Zero)
             .ThenBy(region => Weight(shard, AddressOf(region))).First();
     }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
@@ -10,7 +9,7 @@ namespace Vivim.Actors.Stores;
 /// <param name="name">One word in lower case. It names the file and the export.</param>
 /// <param name="mainTable">A table that every version has.</param>
 /// <param name="exported">The tables that a backup holds. If there are none, the part must say why.</param>
-public sealed partial class PartTables(string name, Schema schema, string mainTable, IReadOnlyList<string> exported)
+public sealed class PartTables(string name, Schema schema, string mainTable, IReadOnlyList<string> exported)
 {
     /// <summary>What an operator can do without the file and a backup, such as "go on without the notes".</summary>
     public required string LastResort { get; init; }
@@ -23,6 +22,9 @@ public sealed partial class PartTables(string name, Schema schema, string mainTa
 
     /// <summary>Whether the file overwrites deleted rows, because they hold private text or keys.</summary>
     public bool ErasesDeleted { get; init; }
+
+    /// <summary>Whether a node that joins may fill the empty tables from its backup, since the founder may lack the part.</summary>
+    public bool IsImportedByAnyNode { get; init; }
 
     /// <summary>The tables in a cluster.</summary>
     public SharedSchema SharedSchema { get; } = new(mainTable, schema);
@@ -47,17 +49,4 @@ public sealed partial class PartTables(string name, Schema schema, string mainTa
         if (ErasesDeleted) file.Execute("PRAGMA secure_delete = ON");
         return file;
     }
-
-    /// <summary>Lists the tables that the migrations create in a cluster.</summary>
-    internal List<string> ListTables() =>
-    [
-        .. schema.Migrations
-            .SelectMany(migration => CreatedTable().Matches(migration.PostgresSql))
-            .Select(match => match.Groups["name"].Value)
-            .Distinct(),
-    ];
-
-    [GeneratedRegex(
-        @"CREATE TABLE (?:IF NOT EXISTS )?(?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: -1)]
-    private static partial Regex CreatedTable();
 }

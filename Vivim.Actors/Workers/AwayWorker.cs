@@ -4,13 +4,12 @@ using Vivim.Actors.Tasks;
 namespace Vivim.Actors.Workers;
 
 /// <summary>
-/// Stands in for a host-bound worker whose node is absent. It reports the absence and leaves the worker's data untouched.
+/// Stands in for a worker that no present node can run. It reports the absence and leaves the worker's data untouched.
 /// </summary>
 public sealed class AwayWorker : ReceiveActor
 {
-    public AwayWorker(string id, string host)
+    public AwayWorker(string sentence)
     {
-        var sentence = $"{id} is bound to the node {host}, which is not there";
         Receive<LeaveWorker>(_ => Context.Stop(Self));
         Receive<WakeWorker>(_ => { });
         ReceiveAny(message =>

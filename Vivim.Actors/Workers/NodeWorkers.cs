@@ -60,7 +60,7 @@ public sealed class NodeWorkers
                 return [];
             }
         }));
-        return [.. Registry.Ids(Hosts()), .. scaled.SelectMany(ids => ids)];
+        return [.. Registry.Ids(Hosts()).Union(ListByRole(Cluster.Get(system))), .. scaled.SelectMany(ids => ids)];
     }
 
     /// <summary>Runs a call on a worker anywhere in the cluster, and returns its answer.</summary>
@@ -95,10 +95,7 @@ public sealed class NodeWorkers
             id => PropsOf(id, settings),
             ClusterShardingSettings.Create(system).WithRole(NodeRoles.Node),
             new ShardPerEntity(message => message is IWorkerMessage worker ? worker.Worker : null),
-            new HomeAllocation(Cluster.Get(system), id => wanted.GetValueOrDefault(id) ?? registry.HomeOf(id, NodeRoles.Host))
-            {
-                IsBound = id => registry.HostOf(id) is not null,
-            },
+            CreateAllocation(Cluster.Get(system), registry, wanted),
             new LeaveWorker());
         // Only this node wakes the workers bound to it. A scalable type wakes its own workers.
         var ids = registry.Ids([registry.Host]);
@@ -106,6 +103,25 @@ public sealed class NodeWorkers
         system.ActorOf(Props.Create(() => new EntityKeeper(region, wake, KeepInterval)), "worker-keeper");
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "workers-placed", () => Placed(region, ids));
         return new NodeWorkers(system, registry, bus, region, wanted);
+    }
+
+    /// <summary>Lists the workers that only some members can run. This node need not know their types.</summary>
+    private static IEnumerable<string> ListByRole(Cluster cluster) =>
+        NodeRoles.WorkersIn(cluster.State.Members.SelectMany(member => member.Roles)).Order(StringComparer.Ordinal);
+
+    private static HomeAllocation CreateAllocation(
+        Cluster cluster, WorkerRegistry registry, ConcurrentDictionary<string, string> wanted)
+    {
+        return new HomeAllocation(cluster, FindHome)
+        {
+            IsBound = id => registry.HostOf(id) is not null,
+            NeededRoles = id => NeedsRole(id) ? [NodeRoles.Worker(id)] : [],
+        };
+
+        string? FindHome(string id) =>
+            wanted.GetValueOrDefault(id) ?? registry.HomeOf(id, NodeRoles.Host) ?? (NeedsRole(id) ? "" : null);
+
+        bool NeedsRole(string id) => cluster.State.Members.Any(member => member.HasRole(NodeRoles.Worker(id)));
     }
 
     /// <summary>
@@ -131,8 +147,10 @@ public sealed class NodeWorkers
     private static Props PropsOf(string id, WorkerSettings settings)
     {
         if (settings.Registry.ScaleOf(id) is not null) return Props.Create(() => new WorkerScale(id, settings));
-        if (settings.Registry.HostOf(id) is { } host && host != settings.Registry.Host) return Props.Create(() => new AwayWorker(id, host));
-        return Props.Create(() => new WorkerActor(id, settings));
+        var absence = settings.Registry.HostOf(id) is { } host && host != settings.Registry.Host
+            ? $"{id} is bound to the node {host}, which is not there"
+            : settings.Registry.TypeOf(id) is null ? $"{id} belongs to an extension that no ready node has" : null;
+        return absence is null ? Props.Create(() => new WorkerActor(id, settings)) : Props.Create(() => new AwayWorker(absence));
     }
 
     /// <summary>The names of the nodes that are up.</summary>

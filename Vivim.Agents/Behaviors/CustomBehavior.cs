@@ -13,8 +13,6 @@ internal class CustomBehavior(AgentDefinition definition) : AgentBehavior
     /// <summary>Timers are coarse, and one that fires a little early must not skip the task.</summary>
     private const long TimerSlackMs = 50;
 
-    public override string Name => BehaviorName;
-
     public override IReadOnlyList<AgentCapability> Capabilities { get; } =
     [
         .. definition.Capabilities.DefaultIfEmpty(definition.Name)

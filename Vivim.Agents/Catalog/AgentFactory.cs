@@ -4,6 +4,7 @@ using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Events;
+using Vivim.Agents.Extending;
 using Vivim.Agents.Memory;
 using Vivim.Agents.Presence;
 using Vivim.Agents.Runtime;
@@ -14,7 +15,7 @@ namespace Vivim.Agents.Catalog;
 /// <summary>Joins definitions with the node's behaviors and tools.</summary>
 /// <param name="shared">The tools that do not depend on the agent: the node's own, and the operator's programs.</param>
 internal sealed class AgentFactory(
-    IReadOnlyList<AgentBehavior> behaviors,
+    Repertoire repertoire,
     Toolbox shared,
     AgentSocialTools social,
     AgentNotes notes,
@@ -27,23 +28,26 @@ internal sealed class AgentFactory(
     public AgentProfile Create(AgentDefinition definition, AgentSection section)
     {
         var context = new AgentContext(definition.Name, cancellation => keys.Open(definition.Name, cancellation));
-        var behavior = behaviors.FirstOrDefault(one => one.Name == definition.Behavior)
+        var behavior = repertoire.Find(definition.Behavior)
             ?? (definition.WakesOn.Count > 0
                 ? new EventBehavior(definition, context, inboxes, clock)
                 : new CustomBehavior(definition));
         var agent = new AgentProfile(
-            definition, behavior, context, new(() => new Toolbox(CreateTools(definition, context), clock, log)));
+            definition, behavior, context, new(() => new Toolbox(CreateTools(definition, context), clock, log)))
+        {
+            Extensions = repertoire.ListNeeded(definition, behavior),
+        };
 
         // A task's input has the format of its behavior, so two behaviors cannot share a capability.
-        var builtIn = behaviors.SelectMany(one => one.Capabilities).Select(capability => capability.Name);
+        var builtIn = repertoire.Capabilities.Select(capability => capability.Name);
         if (behavior is CustomBehavior && builtIn.FirstOrDefault(name => agent.FindCapability(name) is not null) is { } taken)
             throw section.Reject("capabilities", $"names other than {taken}, which a built-in behavior has");
         return agent;
     }
 
     /// <summary>A program takes the place of no tool with the same name, except a note's, which came later.</summary>
-    private IEnumerable<Tool> CreateTools(AgentDefinition definition, AgentContext context) => behaviors
-        .SelectMany(behavior => behavior.CreateTools(context))
+    private IEnumerable<Tool> CreateTools(AgentDefinition definition, AgentContext context) => repertoire
+        .CreateTools(context)
         .Concat(social.Bind(definition, context))
         .Concat(shared.Names.Select(shared.Require))
         .Concat(notes.CreateTools(definition.Name))

@@ -19,7 +19,6 @@ internal sealed class DefinitionWatch(
     /// <exception cref="SettingsException">The node's settings are invalid.</exception>
     public Task Load(CancellationToken cancellation)
     {
-        reader.LoadTools();
         foreach (var name in reader.Configured) Put(Create(new AgentRecord { Name = name }));
         return Refresh(cancellation);
     }

@@ -40,9 +40,7 @@ internal sealed class NetworkHealthBehavior(
     private Task<List<NetworkIssue>>? networkCheck;
     private volatile List<NetworkIssue> shared = [];
 
-    public override string Name => BehaviorName;
-
-    public override bool ObservesWithAccount => false;
+    internal override bool ObservesWithAccount => false;
 
     public override IReadOnlyList<V1.AgentCapability> Capabilities { get; } =
     [
@@ -63,7 +61,8 @@ internal sealed class NetworkHealthBehavior(
         },
     ];
 
-    public override IEnumerable<Tool> CreateTools(AgentContext agent) =>
+    /// <summary>Creates the tools that act as an agent, without any I/O.</summary>
+    public IEnumerable<Tool> CreateTools(AgentContext agent) =>
     [
         new Tool(
             ReadHealth,

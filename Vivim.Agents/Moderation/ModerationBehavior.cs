@@ -36,8 +36,6 @@ internal sealed class ModerationBehavior(
 
     private const string ReportedReason = "reported by readers, and confirmed by an operator";
 
-    public override string Name => BehaviorName;
-
     /// <summary>Users control reports and appeals, so what rests on them is capped at the advisory level.</summary>
     public override IReadOnlyList<AgentCapability> Capabilities { get; } =
     [
@@ -107,7 +105,8 @@ internal sealed class ModerationBehavior(
             clock);
     }
 
-    public override IEnumerable<Tool> CreateTools(AgentContext agent) =>
+    /// <summary>Creates the tools that act as an agent, without any I/O.</summary>
+    public IEnumerable<Tool> CreateTools(AgentContext agent) =>
     [
         .. new ModerationTools(agent.Name, CreateLabeler(agent), posts, store, settings.Rules).Create(),
         .. new PersonTools(CreateLabeler(agent)).Create(),

@@ -1,32 +1,25 @@
 using System.Text;
 using Vivim.Agents.Accounts;
-using Vivim.Chain.Queries;
 using Vivim.Extensions;
-using Vivim.Ledger.Events;
-using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
-using LedgerEvent = Vivim.Protocol.Transactions.LedgerEvent;
 
 namespace Vivim.Agents.Reputation;
 
 /// <summary>Reports rings of fake accounts, proposes labels, and passes appeals on (docs/guides/moderation.md#reputation).</summary>
-internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputation, TimeProvider clock) : AgentBehavior
+internal sealed class ReputationBehavior(IExtensionNode node, ReputationQueries reputation) : AgentBehavior
 {
     public const string BehaviorName = "reputation";
 
     private const string ReviewRing = "review_ring";
     private const string ReviewAppeal = "review_ring_appeal";
     private const string Accounts = "accounts";
-    private const int AppealsPerCycle = 50;
 
     /// <summary>Too low to act alone at any level, because a secluded real community looks like a ring.</summary>
     private const double Confidence = 0.5;
-
-    public override string Name => BehaviorName;
 
     public override IReadOnlyList<AgentCapability> Capabilities { get; } =
     [
@@ -45,14 +38,11 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
         },
     ];
 
-    public override IEnumerable<Tool> CreateTools(AgentContext agent) =>
-        new ReputationTools(new AgentLabeler(chain, agent, clock), reputation).Create();
-
     public override async Task<Observation> Observe(AgentContext agent, string cursor, CancellationToken cancellation)
     {
-        var labeler = new AgentLabeler(chain, agent, clock);
-        var appeals = await ReadAppeals(await labeler.GetDid(cancellation), cursor, cancellation);
-        var tasks = appeals.Events.Select(item => item.Event).OfType<LedgerEvent>()
+        var labeler = ReputationExtension.CreateLabeler(node, agent);
+        var appeals = await node.ReadEvents(cursor, [LedgerEventType.Appealed], await labeler.GetDid(cancellation), cancellation);
+        var tasks = appeals.Events
             .Select(appeal => CreateAppealTask($"{ReviewAppeal}/{appeal.Cursor}", appeal.Actor))
             .ToList();
         List<string> findings;
@@ -71,7 +61,7 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
             findings = [refusal.Message];
         }
 
-        return new Observation(tasks, findings) { Cursor = $"{appeals.Next}", HasMore = appeals.HasMore };
+        return new Observation(tasks, findings) { Cursor = appeals.Cursor, HasMore = appeals.HasMore };
     }
 
     public override Task<AgentTask> Prepare(AgentTask task, CancellationToken cancellation)
@@ -91,7 +81,7 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
             return [new Proposal(Proposal.CreateCall(ReputationTools.LabelAccounts, new { accounts }), task.Input, Confidence)];
 
         var account = Did.Parse(accounts);
-        var label = await new AgentLabeler(chain, agent, clock).Find(
+        var label = await ReputationExtension.CreateLabeler(node, agent).Find(
             account.Identifier, ReputationTools.LabelValue, cancellation);
         if (label is null) return [Proposal.NoAction("the account has no label of this agent")];
         var reason = $"{await DescribeAccount(account, cancellation)}: approve to grant the appeal, or deny it";
@@ -144,25 +134,6 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
         catch (CallRefusedException refusal) when (refusal.Reason == ErrorReason.OutOfMemory)
         {
             return "the account's score is unknown, because the follows exceed reputation.memory-bytes";
-        }
-    }
-
-    private async Task<EventPage> ReadAppeals(Did labeler, string cursor, CancellationToken cancellation)
-    {
-        var filter = new EventFilter([], [LedgerEventType.Appealed], [labeler]);
-        var start = EventCursor.TryParse(cursor, out var parsed) ? parsed : default;
-        try
-        {
-            return await chain.Events.Page(BehaviorName, filter, start, AppealsPerCycle, cancellation);
-        }
-        catch (EventsPrunedException e)
-        {
-            return new EventPage([], new EventCursor(e.Oldest, 0), HasMore: true);
-        }
-        catch (CursorInFutureException)
-        {
-            // The agent has moved to a node that is still catching up.
-            return new EventPage([], start, HasMore: false);
         }
     }
 }

@@ -39,6 +39,9 @@ internal sealed class AgentProfile(
 
     public Toolbox Tools => tools.Value;
 
+    /// <summary>The extensions that a node must have to run it.</summary>
+    public IReadOnlyList<string> Extensions { get; init; } = [];
+
     /// <summary>The time between two observations.</summary>
     public TimeSpan Sleep => definition switch
     {

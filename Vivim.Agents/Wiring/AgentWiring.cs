@@ -1,11 +1,9 @@
 using Akka.Actor;
-using Akka.Cluster.Sharding;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Sharding;
 using Vivim.Agents.Ai.Secrets;
 using Vivim.Agents.Archive;
 using Vivim.Agents.Auditing;
@@ -14,7 +12,7 @@ using Vivim.Agents.Coordination;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Events;
 using Vivim.Agents.Exchanges;
-using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Extending;
 using Vivim.Agents.Loop;
 using Vivim.Agents.Memory;
 using Vivim.Agents.Oversight;
@@ -25,7 +23,6 @@ using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Trust.Queries;
-using Vivim.Extensions;
 using Vivim.Social.Moderation.Review;
 
 namespace Vivim.Agents.Wiring;
@@ -33,8 +30,6 @@ namespace Vivim.Agents.Wiring;
 /// <summary>Builds what runs a node's agents: their runtime, their shard region, their duties and their controls.</summary>
 internal sealed class AgentWiring
 {
-    private const int Shards = 16;
-
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AutostartInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProfileInterval = TimeSpan.FromSeconds(5);
@@ -55,14 +50,14 @@ internal sealed class AgentWiring
         ScoreQueries scores,
         SocialAccess social,
         AiAccess ai,
-        AgentBehavior[] behaviors)
+        Repertoire repertoire)
     {
         this.node = node;
         this.settings = settings;
         this.chain = chain;
         this.ai = ai;
         duties = new Duties(node);
-        Runtime = CreateRuntime(store, scores);
+        Runtime = CreateRuntime(store, new AgentRegistry([]) { GetScore = scores.GetLatest });
         SocialTools = new SocialToolRegistry(
             chain, social.Reader, social.Files, social.Cards, social.Messenger, social.FriendRequests, store);
         profiles = new ProfilePublisher(chain, social.Files, social.Messaging, store, Runtime.Keys, node.Clock, node.Stopping);
@@ -71,8 +66,9 @@ internal sealed class AgentWiring
         var inboxes = new Inboxes(social.Reader, store, node.Clock);
         var exchanges = new ExchangeGuard(chain, social.Reader, social.Posts, store);
         var tools = new AgentSocialTools(SocialTools, chain, profiles, exchanges, inboxes, node.Clock);
-        var factory = new AgentFactory(behaviors, ai.Toolbox, tools, notes, inboxes, Runtime.Keys, node.Clock, Runtime.Log);
+        var factory = new AgentFactory(repertoire, ai.Toolbox, tools, notes, inboxes, Runtime.Keys, node.Clock, Runtime.Log);
         definitions = new DefinitionWatch(Runtime, settings.Definitions, factory, ai.Models.Budgets);
+        node.Offers.Add(new AccountServices(Runtime, tools, settings.Definitions.Read(settings.Definitions.Open("extension", []))));
         Reasoner = new Reasoner(Runtime, ai.Models, new BriefingLoader(store, notes));
     }
 
@@ -100,26 +96,22 @@ internal sealed class AgentWiring
         await anchorer.DetectRestore(cancellation);
         await Autostart(cancellation);
         await definitions.Refresh(cancellation);
-        await ClusterSharding.Get(node.System).StartAsync(
-            AgentRegion.Name,
-            name => AgentDefinition.IsDelegate(name)
-                ? createDelegate(name)
-                : Props.Create(() => new AutonomousAgent(name, Runtime, Reasoner)),
-            ShardRegions.Settings(node.System),
-            HashCodeMessageExtractor.Create(Shards, message => (message as WakeAgent)?.Name));
+        await Runtime.Region.Start(name => AgentDefinition.IsDelegate(name)
+            ? createDelegate(name)
+            : Props.Create(() => new AutonomousAgent(name, Runtime, Reasoner)));
         StartDuties(anchorer);
         OfferControls();
     }
 
-    private AgentRuntime CreateRuntime(AgentStore store, ScoreQueries scores) => new(
+    private AgentRuntime CreateRuntime(AgentStore store, AgentRegistry registry) => new(
         node.Cluster.NodeName,
         chain.Genesis.ChainId,
         chain.Blocks,
-        new AgentRegistry([]) { GetScore = scores.GetLatest },
+        registry,
         store,
         node.Own(new AgentKeys(store, new MasterKeys(node.Settings), ai.Ledger)),
         node.Own(new StopGuard(store, new WorkerBus(node.System, node.Clock), node.Clock)),
-        new AgentRegion(node.System),
+        new AgentRegion(node.System, registry),
         node.Clock,
         node.Loggers.CreateLogger<AgentRuntime>(),
         node.Stopping);

@@ -2,6 +2,7 @@ using Vivim.Actors.Settings;
 using Vivim.Agents.Archive;
 using Vivim.Agents.Catalog;
 using Vivim.Agents.Definitions;
+using Vivim.Agents.Extending;
 
 namespace Vivim.Agents.Wiring;
 
@@ -10,9 +11,9 @@ internal sealed record AgentsSettings(
     List<AgentDefinition> Agents, DefinitionReader Definitions, TimeSpan AnchorInterval, ArchiveSettings Archive)
 {
     /// <exception cref="SettingsException">A setting is invalid.</exception>
-    public static AgentsSettings From(SettingsReader settings)
+    public static AgentsSettings From(SettingsReader settings, IReadOnlyList<ExtensionPlan> extensions)
     {
-        var reader = new DefinitionReader(settings);
+        var reader = new DefinitionReader(settings, extensions);
         return new AgentsSettings(
             [.. reader.Configured.Select(name => reader.Read(reader.Open(name, stored: [])))],
             reader,

@@ -10,12 +10,16 @@ internal sealed class Duties(PartContext node)
     public void StartOnEveryNode(string name, TimeSpan interval, Func<CancellationToken, Task> step) =>
         node.StartLoop(Extensions.Loop.Every(interval, name, step));
 
-    /// <summary>Two leaders would only waste work, so such a duty need not wait for the hand-over of a singleton.</summary>
+    /// <summary>
+    /// Two leaders would only waste work, so such a duty need not wait for the hand-over of a singleton. The first node with
+    /// an extension counts too, because the cluster's leader may not know that extension's agents.
+    /// </summary>
     public void StartOnLeader(string name, TimeSpan interval, Func<CancellationToken, Task> step)
     {
         var cluster = Cluster.Get(node.System);
         StartOnEveryNode(name, interval, cancellation => IsLeader() ? step(cancellation) : Task.CompletedTask);
 
-        bool IsLeader() => cluster.State.RoleLeader(NodeRoles.Node) == cluster.SelfAddress;
+        bool IsLeader() => cluster.SelfRoles.Where(NodeRoles.IsExtension).Append(NodeRoles.Node)
+            .Any(role => cluster.State.RoleLeader(role) == cluster.SelfAddress);
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Grpc.AspNetCore.Server;
+using Microsoft.AspNetCore.Authorization;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
 using static Vivim.Gateway.Callers.CallRight;
@@ -331,6 +332,12 @@ internal static class CallRights
 
     /// <summary>A call that nobody has thought of here is for operators.</summary>
     public static CallRight Of(string name) => All.GetValueOrDefault(name, Operator);
+
+    /// <summary>The right of an endpoint that has a name. An extension opens a route with <c>AllowAnonymous</c>.</summary>
+    public static CallRight Of(Endpoint endpoint, string name) =>
+        name.Contains(" /extensions/", StringComparison.Ordinal) && endpoint.Metadata.GetMetadata<IAllowAnonymous>() is not null
+            ? Anybody
+            : Of(name);
 
     /// <summary>An endpoint as the table spells it; null for the framework's answer to a method that does not exist.</summary>
     public static string? NameOf(Endpoint? endpoint)

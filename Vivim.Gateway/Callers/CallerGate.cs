@@ -100,7 +100,7 @@ internal sealed class CallerGate(
     private async ValueTask<CallRefusedException?> Admit(HttpContext http, string method)
     {
         var caller = CreateAnonymous(http);
-        var right = CallRights.Of(method);
+        var right = CallRights.Of(http.GetEndpoint()!, method);
         CallRefusedException? refusal = null;
         try
         {

@@ -58,7 +58,10 @@ internal sealed class UpgradeGate : IDisposable
     {
         await connection.OpenAsync(cancellation);
         await TakeLock(cancellation);
-        var breaking = schemas.Where(schema => schema.ListPending(connection).Any(step => !step.IsAdditive)).ToList();
+        // No node uses tables that do not exist yet, such as those of a new extension.
+        var breaking = schemas
+            .Where(schema => schema.ListPending(connection).Any(step => !step.IsAdditive) && HasTable(schema.MainTable))
+            .ToList();
         if (!IsPrepared) return;
         var recorded = ReadReleases();
         RequireCompatible(recorded, breaking);
@@ -77,13 +80,20 @@ internal sealed class UpgradeGate : IDisposable
     /// <summary>Creates or migrates all tables.</summary>
     public void Migrate(CancellationToken cancellation)
     {
-        try
+        foreach (var schema in schemas)
         {
-            foreach (var schema in schemas) schema.Migrate(connection, cancellation);
-        }
-        catch (TimeoutException e)
-        {
-            throw new StartException(e.Message);
+            try
+            {
+                schema.Migrate(connection, cancellation);
+            }
+            catch (TimeoutException e)
+            {
+                throw new StartException(e.Message);
+            }
+            catch (PostgresException e) when (e is { IsTransient: false, SqlState: not PostgresErrorCodes.InsufficientPrivilege })
+            {
+                throw new StartException($"the migration of {schema.MainTable} and its tables has failed: {e.MessageText}");
+            }
         }
     }
 

@@ -67,6 +67,19 @@ internal sealed record NodeSettings
 #endif
     }
 
+    /// <summary>Merges the defaults of the node and its parts with what the operator has given, and reads the result.</summary>
+    /// <exception cref="SettingsException">A key is unknown, or a value invalid.</exception>
+    public static NodeSettings Read(
+        IReadOnlyList<INodePart> parts,
+        string? file,
+        IReadOnlyDictionary<string, string> environment,
+        IReadOnlyDictionary<string, string> commandLine)
+    {
+        var reference = Path.Combine(AppContext.BaseDirectory, "hocon", "vivim.conf");
+        var defaults = parts.Select(part => part.Declaration.Defaults).OfType<string>();
+        return From(new SettingsReader(reference, file, environment, commandLine, defaults), parts);
+    }
+
     /// <summary>Reads the settings out of a merged configuration, and has the parts check their own.</summary>
     /// <exception cref="SettingsException">
     /// A value is invalid, alone or in combination with another. The message names the key and the allowed values.

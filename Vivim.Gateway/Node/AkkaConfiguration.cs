@@ -17,7 +17,7 @@ internal static class AkkaConfiguration
     {
         var own = Resource("akka.conf").WithFallback(Resource("remoting.conf"));
         own = parts.Aggregate(own, (config, part) => Declared(part.Declaration, config).WithFallback(config));
-        var placed = ConfigurationFactory.ParseString($"akka.loglevel = {logLevel}").WithFallback(Place(cluster));
+        var placed = ConfigurationFactory.ParseString($"akka.loglevel = {logLevel}").WithFallback(Place(cluster, parts));
         return WithJournals(placed, own, journals, parts)
             .WithFallback(DistributedPubSub.DefaultConfig())
             .WithFallback(ClusterSingleton.DefaultConfig())
@@ -68,7 +68,7 @@ internal static class AkkaConfiguration
         return ConfigurationFactory.ParseString(resource.ReadToEnd());
     }
 
-    private static Config Place(ClusterSettings cluster) => ConfigurationFactory.ParseString($$"""
+    private static Config Place(ClusterSettings cluster, IReadOnlyList<INodePart> parts) => ConfigurationFactory.ParseString($$"""
         akka.remote {
           enabled-transports = ["akka.remote.{{(cluster.IsAlone ? "lone" : "cluster")}}"]
           cluster {
@@ -79,10 +79,15 @@ internal static class AkkaConfiguration
         }
         akka.cluster {
           app-version = "{{ProgramVersion.Number}}"
-          roles = [{{string.Join(", ", Roles(cluster).Select(role => $"\"{role}\""))}}]
+          roles = [{{string.Join(", ", Roles(cluster, parts).Select(role => $"\"{role}\""))}}]
         }
         """);
 
-    private static IEnumerable<string> Roles(ClusterSettings cluster) =>
-        [NodeRoles.Node, NodeRoles.Host(cluster.NodeName), .. cluster.HomeOf.Select(NodeRoles.Home)];
+    private static IEnumerable<string> Roles(ClusterSettings cluster, IReadOnlyList<INodePart> parts) =>
+    [
+        NodeRoles.Node,
+        NodeRoles.Host(cluster.NodeName),
+        .. cluster.HomeOf.Select(NodeRoles.Home),
+        .. parts.SelectMany(part => part.Declaration.Roles),
+    ];
 }

@@ -50,6 +50,8 @@ internal sealed class RunningNode(
     private ActorSystem? system;
     private bool isDisposed;
 
+    public PartContext Context => node;
+
     public Offers Offers => node.Offers;
 
     public NodeHealth Health => node.Health;

@@ -30,8 +30,6 @@ internal sealed record ContentSettings
 
     public required long ScrubBytes { get; init; }
 
-    public required WorkerConfig Pins { get; init; }
-
     public required Schedule ExpireSchedule { get; init; }
 
     public required Schedule SweepSchedule { get; init; }
@@ -56,7 +54,6 @@ internal sealed record ContentSettings
             ReplicateSchedule = dataSync.ReadSchedule(DataSyncWorker.Replicate),
             ScrubSchedule = dataSync.ReadSchedule(DataSyncWorker.Scrub, "scrub-schedule"),
             ScrubBytes = reader.Bytes("workers.datasync.scrub-bytes", 1, mostBytes),
-            Pins = pins.ReadConfig(),
             ExpireSchedule = pins.ReadSchedule(PinWorker.Expire),
             SweepSchedule = new WorkerSection(reader, "gc").ReadSchedule(ContentSweep.Job, "content-schedule"),
         };

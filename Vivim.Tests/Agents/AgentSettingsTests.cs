@@ -2,6 +2,7 @@ using Vivim.Actors.Settings;
 using Vivim.Agents;
 using Vivim.Agents.Catalog;
 using Vivim.Agents.Wiring;
+using Vivim.Gateway;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 
@@ -19,7 +20,7 @@ public sealed class AgentSettingsTests : IDisposable
         var reader = Read(
             "agents.night-watch { tools = [lift_ban, \"list_rings\"], critical-tools = [], budget = 0.25, interval = 1.5h }", "assisted");
 
-        var agent = AgentsSettings.From(reader).Agents[2];
+        var agent = AgentsSettings.From(reader, Wing.BuiltInExtensions).Agents[2];
 
         Assert.Equal(["lift_ban", "list_rings"], agent.Tools);
         Assert.Empty(agent.CriticalTools);
@@ -43,12 +44,12 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("agents.x.display-name = \"a\\nb\"", "one line of at most 64")]
     public void A_wrong_definition_names_its_fault(string settings, string fault) =>
         Assert.Matches(
-            fault, Assert.Throws<SettingsException>(() => new AgentsPart().CheckSettings(Read(settings))).Message);
+            fault, Assert.Throws<SettingsException>(() => new AgentsPart(Wing.BuiltInExtensions).CheckSettings(Read(settings))).Message);
 
     [Fact]
     public void A_stored_setting_goes_before_the_file_and_the_variables_and_leaves_the_rest()
     {
-        var definitions = new DefinitionReader(Read("agents.night-watch { weight = 7, budget = 3 }", "assisted"));
+        var definitions = new DefinitionReader(Read("agents.night-watch { weight = 7, budget = 3 }", "assisted"), Wing.BuiltInExtensions);
 
         var agent = definitions.Read(
             definitions.Open("night-watch", [new("level", "manual"), new("budget", "2"), new("instructions", "~/x")]));
@@ -68,7 +69,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("a.b", "level", "manual", "name is a letter")]
     public void A_wrong_stored_definition_names_its_fault(string name, string setting, string value, string fault)
     {
-        var definitions = new DefinitionReader(Read(""));
+        var definitions = new DefinitionReader(Read(""), Wing.BuiltInExtensions);
 
         var refusal =
             Assert.Throws<SettingsException>(() => definitions.Read(definitions.Open(name, [new(setting, value)])));

@@ -8,9 +8,9 @@ using Vivim.Protocol.V1;
 namespace Vivim.Tests.Agents;
 
 /// <summary>Drives a behavior step by step, so that a test can repeat its calls as a crash would.</summary>
-internal sealed class SteppedAgent(AgentBehavior behavior, SigningKey key)
+internal sealed class SteppedAgent(AgentBehavior behavior, Func<AgentContext, IEnumerable<Tool>> createTools, SigningKey key)
 {
-    private readonly AgentContext context = new(behavior.Name, _ => Task.FromResult(key));
+    private readonly AgentContext context = new("stepped", _ => Task.FromResult(key));
     private string cursor = "";
 
     public Did Did => ChainAccount.DeriveDid(key.PublicKey);
@@ -34,7 +34,7 @@ internal sealed class SteppedAgent(AgentBehavior behavior, SigningKey key)
     public async Task<ToolCall?> RunTwiceAsync(ToolCall? call)
     {
         Assert.NotNull(call);
-        var tool = behavior.CreateTools(context).Single(one => one.Name == call.Tool);
+        var tool = createTools(context).Single(one => one.Name == call.Tool);
         var arguments = JsonElement.Parse(call.Arguments);
         Assert.True(ToolJson.Compile(tool.Arguments).Evaluate(arguments).IsValid, call.Arguments);
         var result = await tool.Run(arguments, "key", default);

@@ -149,7 +149,7 @@ public sealed class ArchitectureTests
     [Fact]
     public void The_host_knows_no_part()
     {
-        string[] parts = [.. Wing.All.Select(wing => wing.Part.GetType().Namespace!)];
+        string[] parts = [.. Wing.ListAll().Select(wing => wing.Part.GetType().Namespace!)];
         var host = Types("Vivim.Gateway").Where(type => type.Namespace == "Vivim.Gateway.Node");
 
         Assert.Empty(host.SelectMany(type => UsesOf(type, parts)));

@@ -21,7 +21,7 @@ internal static class CompiledCode
         "Vivim.Social.Residents", "Vivim.Social", "Vivim.Social.Messaging", "Vivim.Social.Replicas",
         "Vivim.Social.Moderation", "Vivim.Social.WebPush",
         "Vivim.Agents.Ai", "Vivim.Agents", "Vivim.Agents.Assistants",
-        "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
+        "Vivim.Gateway", "Vivim.Testing", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
     ];
 
     public static readonly string[] Projects = [.. Layers.Where(layer => layer.Count('.') == 1)];

@@ -21,7 +21,8 @@ public sealed class LayerTests
 
     [Fact]
     public void Every_project_has_its_layer() =>
-        Assert.Equal(Projects.Order(), Repository.ProjectFolders.Keys.Except(["Vivim.Tests", "Vivim.Benchmarks"]).Order());
+        Assert.Equal(
+            Projects.Order(), Repository.ProjectFolders.Keys.Except(["Vivim.Tests", "Vivim.Benchmarks", "Vivim.Templates"]).Order());
 
     [Theory]
     [MemberData(nameof(AllProjects))]
@@ -73,10 +74,11 @@ public sealed class LayerTests
 
     private static IEnumerable<string> ListAllowed(string layer) => layer switch
     {
-        "Vivim.Cli" => Layers.TakeWhile(name => name != "Vivim.Actors"),
-        "Vivim.Ledger" or "Vivim.Sqlite" or "Vivim.Transport.WebRtc" => ["Vivim.Protocol"],
+        "Vivim.Cli" => Layers.TakeWhile(name => name != "Vivim.Extensions"),
+        "Vivim.Extensions" or "Vivim.Ledger" or "Vivim.Sqlite" or "Vivim.Transport.WebRtc" => ["Vivim.Protocol"],
         "Vivim.Mls" => [],
-        "Vivim.Agents.Ai" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Sqlite", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain"],
+        "Vivim.Agents.Ai" =>
+            ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Sqlite", "Vivim.Storage", "Vivim.Extensions", "Vivim.Actors", "Vivim.Chain"],
         "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Devices"],
         "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
         _ => Layers.TakeWhile(name => name != layer),

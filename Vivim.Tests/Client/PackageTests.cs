@@ -1,7 +1,9 @@
 using PublicApiGenerator;
 using Vivim.Client;
 using Vivim.Devices;
+using Vivim.Extensions;
 using Vivim.Protocol;
+using Vivim.Testing;
 
 namespace Vivim.Tests.Client;
 
@@ -11,6 +13,8 @@ public sealed class PackageTests
     [Theory]
     [InlineData(typeof(VivimClient))]
     [InlineData(typeof(Account))]
+    [InlineData(typeof(IExtension))]
+    [InlineData(typeof(TestNode))]
     public void The_public_API_changes_only_on_purpose(Type type)
     {
         // The compiler numbers its state machines, so that attribute changes with every private method.
@@ -22,7 +26,8 @@ public sealed class PackageTests
 
     [Fact]
     public void A_program_can_import_all_their_namespaces_at_once() => Assert.Empty(
-        new[] { typeof(Account), typeof(VivimClient), typeof(Hash256) }.SelectMany(type => type.Assembly.GetExportedTypes())
+        new[] { typeof(Account), typeof(VivimClient), typeof(Hash256), typeof(IExtension), typeof(TestNode) }
+            .SelectMany(type => type.Assembly.GetExportedTypes())
             .Where(type => !type.IsNested)
             .GroupBy(type => type.Name).Where(same => same.Count() > 1).Select(same => same.Key));
 }

@@ -17,7 +17,7 @@ public sealed class GatewayHostTests
     [Fact]
     public async Task The_messages_of_every_service_are_limited()
     {
-        await using var app = GatewayHost.Build(TestSettings.Of(), Wing.All);
+        await using var app = GatewayHost.Build(TestSettings.Of(), Wing.ListAll());
 
         var interceptors = app.Services.GetRequiredService<IOptions<GrpcServiceOptions>>().Value.Interceptors;
 

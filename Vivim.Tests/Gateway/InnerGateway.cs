@@ -30,12 +30,12 @@ internal sealed class InnerGateway(WebApplication app, string data) : IAsyncDisp
 
     public static Task<InnerGateway> StartAsync(
         string data, IEnumerable<Wing> others, params (string Key, string Value)[] changed) =>
-        StartWithAsync(data, [.. Wing.All, .. others], changed);
+        StartWithAsync(data, [.. Wing.ListAll(), .. others], changed);
 
     /// <summary>Starts the usual wings, with further services.</summary>
     public static Task<InnerGateway> StartAsync(
         string data, Action<IServiceCollection> configure, params (string Key, string Value)[] changed) =>
-        StartWithAsync(data, [.. Wing.All.SkipLast(1), Wing.All[^1] with { Configure = Wing.All[^1].Configure + configure }], changed);
+        StartWithAsync(data, [.. Wing.ListAll().SkipLast(1), Wing.ListAll()[^1] with { Configure = configure }], changed);
 
     private static async Task<InnerGateway> StartWithAsync(
         string data, List<Wing> wings, (string Key, string Value)[] changed)

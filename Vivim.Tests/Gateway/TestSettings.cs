@@ -20,7 +20,7 @@ internal static class TestSettings
     public static string ReferenceFile { get; } = Path.Combine(AppContext.BaseDirectory, "hocon", "vivim.conf");
 
     /// <summary>The parts that a node ships with.</summary>
-    public static IReadOnlyList<INodePart> Parts { get; } = [.. Wing.All.Select(wing => wing.Part)];
+    public static IReadOnlyList<INodePart> Parts { get; } = [.. Wing.ListAll().Select(wing => wing.Part)];
 
     public static IReadOnlyDictionary<string, string> NoVariables { get; } = new Dictionary<string, string>();
 
@@ -28,7 +28,6 @@ internal static class TestSettings
 
     public static NodeSettings Of(IReadOnlyList<INodePart> parts, IEnumerable<(string Key, string Value)> changed)
     {
-        var defaults = parts.Select(part => part.Declaration.Defaults).OfType<string>();
         var given = changed.ToDictionary();
 
         // A node in the test's process has no place beside its data folder. Nodes in processes of their own keep the default.
@@ -37,7 +36,7 @@ internal static class TestSettings
         // A test that breaks something on purpose wants no repair. Nodes in processes of their own keep these defaults too.
         given.TryAdd("agents.network-health.autostart", "off");
         given.TryAdd("agents.moderation.autostart", "off");
-        return NodeSettings.From(new SettingsReader(ReferenceFile, null, NoVariables, given, defaults), parts);
+        return NodeSettings.Read(parts, file: null, NoVariables, given);
     }
 
     /// <summary>The actor system's configuration of a node on its own, with its journals in a folder.</summary>

@@ -13,4 +13,5 @@ public enum CallPurpose
     Summary,
     Translation,
     Consultation,
+    Extension,
 }

@@ -4,9 +4,12 @@ using AgentPermission = Vivim.Protocol.V1.AgentPermission;
 
 namespace Vivim.Social.Content.Workers;
 
+/// <summary>What the social part gives the <see cref="PinWorker"/>.</summary>
+/// <param name="ReleaseFiles">Unpins the files of deleted posts.</param>
+internal sealed record PinUpkeep(ContentStores Stores, Func<LoopStep, Task> ReleaseFiles);
+
 /// <summary>Looks after the cluster's table of pins and reservations. A cluster has one such worker.</summary>
-/// <param name="releaseFiles">Unpins the files of deleted posts.</param>
-internal sealed class PinWorker(ContentStores stores, Func<LoopStep, Task> releaseFiles) : ServiceWorker
+internal sealed class PinWorker(PinUpkeep upkeep) : ServiceWorker
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "pinmanager";
@@ -14,11 +17,13 @@ internal sealed class PinWorker(ContentStores stores, Func<LoopStep, Task> relea
     /// <summary>Its one job: deletes expired reservations, and reports the totals.</summary>
     public const string Expire = "expire";
 
+    private readonly ContentStores stores = upkeep.Stores;
+
     public override IReadOnlyList<Job> Jobs { get; } = [new(Expire, IsIdempotent: true) { Permission = AgentPermission.WithApproval }];
 
     public override IReadOnlyList<Schedule> Schedules => [stores.Settings.ExpireSchedule];
 
-    public override IReadOnlyList<Loop> Loops => [new(TypeName, releaseFiles)];
+    public override IReadOnlyList<Loop> Loops => [new(TypeName, upkeep.ReleaseFiles)];
 
     public override async Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken)
     {

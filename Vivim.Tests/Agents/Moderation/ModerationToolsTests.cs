@@ -18,7 +18,8 @@ public sealed class ModerationToolsTests
         await using var node = await CommunityNode.StartAsync(folder);
         var offers = node.Gateway.Node.Offers;
         var settings = new ModerationSettings(new() { Terms = [new("scam")] }, MinReporters: 1);
-        var agent = new SteppedAgent(node.CreateModeration(settings), node.CreateKey());
+        var moderation = node.CreateModeration(settings);
+        var agent = new SteppedAgent(moderation, moderation.CreateTools, node.CreateKey());
         var lookups = 0;
         var watch = new LabelerWatch(["late"], FindDid, offers.Require<IFollowedLabelers>());
         await using var loops = new TestLoops(TimeProvider.System);

@@ -1,4 +1,5 @@
 using Vivim.Agents.Accounts;
+using Vivim.Agents.Extending;
 using Vivim.Agents.Reputation;
 using Vivim.Client;
 using Vivim.Extensions;
@@ -62,7 +63,9 @@ public sealed class ReputationQueriesTests : IDisposable
         await Task.WhenAll(from one in club from other in club where one != other select one.FollowAsync(other.Did));
         var key = node.CreateKey();
         var queries = node.Gateway.Node.Offers.Require<ReputationQueries>();
-        var agent = new SteppedAgent(new ReputationBehavior(node.Chain, queries, TimeProvider.System), key);
+        var plan = Vivim.Gateway.Wing.BuiltInExtensions.Single(extension => extension.Name == "reputation");
+        var view = ExtensionNode.Of(plan, node.Gateway.Node.Context);
+        var agent = new SteppedAgent(plan.Agents[0].Create(view), context => plan.Tools[0].Create(view, context), key);
         var labeler = new AgentLabeler(
             node.Chain, new AgentContext("reader", _ => Task.FromResult(key)), TimeProvider.System);
 

@@ -15,7 +15,7 @@ public sealed class RouteReferenceTests
     [Fact]
     public async Task The_page_has_every_route_and_method()
     {
-        await using var app = GatewayHost.Build(TestSettings.Of(), Wing.All);
+        await using var app = GatewayHost.Build(TestSettings.Of(), Wing.ListAll());
         var endpoints = ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints)
             .Where(endpoint => CallRights.NameOf(endpoint) is not null)
             .ToLookup(endpoint => CallRights.NameOf(endpoint)!);

@@ -484,7 +484,7 @@ public sealed class SettingsTests : IDisposable
         SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
             + Describe(ResidentSettings.From(reader)) + Describe(PushService.ReadAll(reader))
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
-            + Describe(AgentsSettings.From(reader)) + Describe(HealthSettings.From(reader))
+            + Describe(AgentsSettings.From(reader, Vivim.Gateway.Wing.BuiltInExtensions)) + Describe(HealthSettings.From(reader))
             + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))
             + Describe(ReplicaSettings.From(reader)) + Describe(DiskReserve.ReadMinFreeBytes(reader))
             + Describe(ChatSettings.From(reader)) + Describe(GovernanceSettings.From(reader)) + Describe(TrustSettings.From(reader))

@@ -9,9 +9,6 @@ namespace Vivim.Extensions;
 /// </summary>
 public abstract class AgentBehavior
 {
-    /// <summary>The value of an agent's setting <c>behavior</c>.</summary>
-    public abstract string Name { get; }
-
     /// <summary>
     /// The kinds of task, each with its allow-list of tools. A model gets the description as its instructions.
     /// A level, if set, caps the agent's own.
@@ -19,13 +16,7 @@ public abstract class AgentBehavior
     public abstract IReadOnlyList<AgentCapability> Capabilities { get; }
 
     /// <summary>Whether an agent uses its account on the chain before it has a task.</summary>
-    public virtual bool ObservesWithAccount => true;
-
-    /// <summary>
-    /// Creates tools that act as an agent, without any I/O. An operator can grant them to agents of other kinds.
-    /// A tool throws <see cref="NothingDoneException"/> if it is sure that it had no effect.
-    /// </summary>
-    public virtual IEnumerable<Tool> CreateTools(AgentContext agent) => [];
+    internal virtual bool ObservesWithAccount => true;
 
     /// <summary>Looks for work. Tasks that the agent has decided before are skipped by their ids.</summary>
     /// <param name="cursor">That of the last observation whose tasks are all decided. Empty at first.</param>

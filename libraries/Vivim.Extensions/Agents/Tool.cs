@@ -6,7 +6,10 @@ namespace Vivim.Extensions;
 
 /// <summary>Something that a model may have the node do.</summary>
 /// <param name="Arguments">A JSON Schema 2020-12 for the arguments.</param>
-/// <param name="Run">Takes the arguments and the idempotency key, and returns JSON.</param>
+/// <param name="Run">
+/// Takes the arguments and the idempotency key, and returns JSON.
+/// It throws <see cref="NothingDoneException"/> if it is sure that it has had no effect.
+/// </param>
 public sealed record Tool(
     string Name, string Description, JsonElement Arguments, Func<JsonElement, string, CancellationToken, Task<string>> Run)
 {

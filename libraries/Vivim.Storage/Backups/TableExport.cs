@@ -11,7 +11,7 @@ namespace Vivim.Storage.Backups;
 /// Carries a part's tables through a backup, whether they live in SQLite or in PostgreSQL (docs/decisions/node.md).
 /// A restore only puts the exported file into the data folder. The part imports it when the node starts.
 /// </summary>
-/// <param name="name">One word in lower case.</param>
+/// <param name="name">Lower-case letters, digits and underscores.</param>
 /// <param name="schema">The schema of the part's database.</param>
 /// <param name="tables">The tables whose rows a backup holds.</param>
 public class TableExport(string name, Schema schema, IReadOnlyList<string> tables)
@@ -23,6 +23,10 @@ public class TableExport(string name, Schema schema, IReadOnlyList<string> table
 
     /// <summary>The tables in the node's database.</summary>
     private protected IReadOnlyList<string> Tables => tables;
+
+    /// <summary>Lists the tables that migrations leave behind, oldest first.</summary>
+    /// <exception cref="ArgumentException">A migration fails, or the log cannot hold a table.</exception>
+    public static List<string> ListTables(Schema schema) => TableShape.Read(schema, tables: null).ConvertAll(table => table.Name);
 
     /// <summary>Describes the tables for the backup log, in which they have a stream of the export's name.</summary>
     public LoggedTables ToLogged(SqlDatabase reader, SqlDatabase writer) => new(name, schema, tables, reader, writer);
@@ -64,6 +68,7 @@ public class TableExport(string name, Schema schema, IReadOnlyList<string> table
         {
             using var transaction = connection.BeginTransaction();
             var sql = new Sql(connection, transaction);
+            target.Exclude(sql, File.Name);
             if (!IsEmpty(sql)) return false;
             CopyIn(export, connection, cancellation);
             adjust?.Invoke(sql);
@@ -74,7 +79,8 @@ public class TableExport(string name, Schema schema, IReadOnlyList<string> table
 
     /// <summary>Whether a name from a manifest is that of an export. No such name can leave its folder.</summary>
     internal static bool IsFileName(string name) =>
-        name.EndsWith(Suffix, StringComparison.Ordinal) && name[..^Suffix.Length].All(char.IsAsciiLetterLower);
+        name.EndsWith(Suffix, StringComparison.Ordinal)
+        && name[..^Suffix.Length].All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '_');
 
     private protected virtual void CopyOut(DbConnection source, DbConnection export, CancellationToken cancellation)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Npgsql;
 using Vivim.Storage.Schemas;
 
@@ -13,7 +14,7 @@ namespace Vivim.Storage.Postgres;
 /// </remarks>
 /// <param name="MainTable">A table that every version has.</param>
 /// <param name="Schema">The tables.</param>
-public sealed record SharedSchema(string MainTable, Schema Schema)
+public sealed partial record SharedSchema(string MainTable, Schema Schema)
 {
     private const string VersionPrefix = "VIVIM schema version ";
 
@@ -72,6 +73,19 @@ public sealed record SharedSchema(string MainTable, Schema Schema)
             connection);
         return (long)command.ExecuteScalar()!;
     }
+
+    /// <summary>Lists the tables that the migrations create.</summary>
+    public List<string> ListTables() =>
+    [
+        .. Schema.Migrations
+            .SelectMany(migration => CreatedTable().Matches(migration.PostgresSql))
+            .Select(match => match.Groups["name"].Value)
+            .Distinct(),
+    ];
+
+    [GeneratedRegex(
+        @"CREATE TABLE (?:IF NOT EXISTS )?(?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: -1)]
+    private static partial Regex CreatedTable();
 
     private void ApplyPending(NpgsqlConnection connection)
     {

@@ -21,12 +21,28 @@ internal sealed record TableShape(string Name, IReadOnlyList<TableColumn> Keys, 
     public const int MaxKeys = 4;
 
     /// <summary>Reads the shapes from the migrations, which make the same columns in SQLite and PostgreSQL.</summary>
-    public static List<TableShape> Read(Schema schema, IEnumerable<string> tables)
+    /// <param name="tables">Null for all.</param>
+    /// <exception cref="ArgumentException">A migration fails, or a table has no suitable key.</exception>
+    public static List<TableShape> Read(Schema schema, IEnumerable<string>? tables)
     {
         using var fresh = new SqliteConnection("Data Source=:memory:;Pooling=False");
         fresh.Open();
-        foreach (var migration in schema.Migrations) fresh.Execute(migration.Sql);
-        return [.. tables.Select(table => Read(new Sql(fresh, null), table))];
+        var sql = new Sql(fresh, null);
+        foreach (var migration in schema.Migrations) Apply(fresh, migration);
+        tables ??= sql.Query("SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY rowid", row => row.GetString(0));
+        return [.. tables.Select(table => Read(sql, table))];
+    }
+
+    private static void Apply(SqliteConnection connection, Migration migration)
+    {
+        try
+        {
+            connection.Execute(migration.Sql);
+        }
+        catch (SqliteException e)
+        {
+            throw new ArgumentException($"the migration {migration.Version} fails: {e.Message}", e);
+        }
     }
 
     private static TableShape Read(Sql sql, string table)
@@ -34,7 +50,7 @@ internal sealed record TableShape(string Name, IReadOnlyList<TableColumn> Keys, 
         var keys = ListColumns("pk > 0 ORDER BY pk");
         return keys.Count is > 0 and <= MaxKeys
             ? new TableShape(table, keys, ListColumns("pk = 0 ORDER BY cid"))
-            : throw new ArgumentException($"A table in a backup needs a primary key of at most {MaxKeys} columns.", table);
+            : throw new ArgumentException($"the table {table} needs a primary key of at most {MaxKeys} columns, for the backups");
 
         List<TableColumn> ListColumns(string clause) => sql.Query(
             $"SELECT name, type FROM pragma_table_info(@p0) WHERE {clause}",

@@ -22,11 +22,15 @@ pack_tool() {
   dotnet pack apps/Vivim.Cli "${portable[@]}" -p:VivimTool=true -p:PublishDir="$work/tool/" -o "$work/packages"
 }
 
-# The tool's build has compiled them.
+# The tool's build has compiled all but the last two.
 pack_libraries() {
   local project
-  for project in Vivim.Protocol libraries/Vivim.{Client,Sqlite,Mls,Sync,Devices}; do
+  for project in Vivim.{Protocol,Actors,Transport,Chain,Social,Agents,Gateway} \
+    libraries/Vivim.{Client,Sqlite,Mls,Sync,Devices,Ledger,Storage,Extensions}; do
     dotnet pack "$project" "${options[@]}" -p:NoBuild=true --no-restore -o "$work/packages"
+  done
+  for project in libraries/Vivim.{Testing,Templates}; do
+    dotnet pack "$project" "${options[@]}" -p:ReadyToRun=false -p:UseAppHost=false -o "$work/packages"
   done
 }
 

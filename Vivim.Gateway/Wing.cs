@@ -20,6 +20,7 @@ using Vivim.Gateway.Governing;
 using Vivim.Gateway.Mailboxes;
 using Vivim.Gateway.Mcp;
 using Vivim.Gateway.Moderating;
+using Vivim.Gateway.Node;
 using Vivim.Gateway.OAuth;
 using Vivim.Gateway.Peers;
 using Vivim.Gateway.Residents;
@@ -60,7 +61,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         var declared = own.ConvertAll(wing => wing.Part.Declaration);
         NameClash.Refuse(plans, "name", [.. declared.Select(part => part.Name), .. ReservedNames], plan => [plan.Name]);
         NameClash.Refuse(plans, "table", declared.SelectMany(ListTables), plan => ListTables(parts[plan].Declaration));
-        return [.. own, .. plans.Select(plan => parts[plan]).Select(part => new Wing(part, app => ExtensionRoutes.Map(app, part)))];
+        return [.. own, .. plans.Select(plan => OfExtension(parts[plan]))];
 
         static IEnumerable<string> ListTables(PartDeclaration part) => part.SharedSchemas.SelectMany(schema => schema.ListTables());
     }
@@ -85,6 +86,9 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new WebPushPart(), app => app.MapGrpcService<WebPushService>()),
         new(new RemovedExtensionsPart(extensions.ConvertAll(plan => plan.Name)), _ => { }),
     ];
+
+    private static Wing OfExtension(ExtensionPart part) =>
+        new(part, app => ExtensionRoutes.Map(app, part, app.ServiceProvider.GetRequiredService<NodeHost>().Node.Context));
 
     private static void MapTrust(IEndpointRouteBuilder app)
     {

@@ -1,16 +1,15 @@
+using Vivim.Actors.Parts;
 using Vivim.Agents.Extending;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
-using Vivim.Gateway.Node;
 
 namespace Vivim.Gateway.Extending;
 
 /// <summary>Maps an extension's routes under its name, with the node's guards and its form of errors.</summary>
 internal static class ExtensionRoutes
 {
-    public static void Map(IEndpointRouteBuilder app, ExtensionPart part)
+    public static void Map(IEndpointRouteBuilder app, ExtensionPart part, PartContext node)
     {
-        var node = app.ServiceProvider.GetRequiredService<NodeHost>().Node.Context;
         var log = part.GetNode(node).Log;
         var routes = app.MapGroup($"/extensions/{part.Declaration.Name}").WithMetadata(new SameOriginAttribute());
         ((IEndpointConventionBuilder)routes).Finally(endpoint =>

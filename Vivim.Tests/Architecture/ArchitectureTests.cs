@@ -102,7 +102,9 @@ public sealed class ArchitectureTests
     {
         var types = Written([.. Projects, "Vivim.Tests"]);
         var parts = types.Values.Where(t => t.IsPublic || t.Name == "TallyPart")
-            .Where(t => t.Interfaces.Any(i => i.InterfaceType.Name == nameof(INodePart))).Select(t => t.Namespace).ToList();
+            .Where(t => t.Interfaces.Any(i => i.InterfaceType.Name == nameof(INodePart))).Select(t => t.Namespace)
+            // The agents' part hosts the extensions' agents, and lends them its runtime.
+            .Except(["Vivim.Agents.Extending"]).ToList();
         var crossings = types.Values.Where(t => PartOf(t) is not null && !t.Name.EndsWith("Tests", StringComparison.Ordinal))
             .SelectMany(t => Used(t, types).Where(used => PartOf(used) is { } other && IsForeign(PartOf(t), other))).ToList();
         Assert.Contains(crossings, t => t.Name == "IChain");
@@ -115,10 +117,10 @@ public sealed class ArchitectureTests
             parts.Where(part => type.FullName.StartsWith($"{part}.", StringComparison.Ordinal)).MaxBy(part => part.Length);
     }
 
-    /// <summary>Code that looked up its own dependencies would hide them.</summary>
+    /// <summary>Code that looked up its own dependencies would hide them. An extension's view is older than they are.</summary>
     [Fact]
     public void Of_the_agents_code_only_the_parts_look_up_offers() => Assert.Equal(
-        ["AgentsPart", "AiPart", "ChatPart"],
+        ["AgentsPart", "AiPart", "ChatPart", "ExtensionNode", "ExtensionPart"],
         Written("Vivim.Agents").Values
             .Where(type => UsesOf(type, ["Vivim.Actors.Parts.Offers.Require", "Vivim.Actors.Parts.Offers.Find"]).Any())
             .Select(type => type.Name).Order());

@@ -25,9 +25,16 @@ public sealed class PackageTests
     }
 
     [Fact]
-    public void A_program_can_import_all_their_namespaces_at_once() => Assert.Empty(
-        new[] { typeof(Account), typeof(VivimClient), typeof(Hash256), typeof(IExtension), typeof(TestNode) }
-            .SelectMany(type => type.Assembly.GetExportedTypes())
-            .Where(type => !type.IsNested)
-            .GroupBy(type => type.Name).Where(same => same.Count() > 1).Select(same => same.Key));
+    public void A_program_can_import_all_their_namespaces_at_once() =>
+        Assert.Empty(ListClashes([typeof(Account), typeof(VivimClient), typeof(Hash256)], except: ""));
+
+    /// <summary>The consensus has proposals too, and no extension has a use for its types.</summary>
+    [Fact]
+    public void So_can_an_extension_and_its_tests() => Assert.Empty(ListClashes(
+        [typeof(IExtension), typeof(TestNode), typeof(VivimClient), typeof(Hash256)], except: "Vivim.Protocol.Consensus"));
+
+    private static IEnumerable<string> ListClashes(Type[] oneOfEachPackage, string except) => oneOfEachPackage
+        .SelectMany(type => type.Assembly.GetExportedTypes())
+        .Where(type => !type.IsNested && type.Namespace != except)
+        .GroupBy(type => type.Name).Where(same => same.Count() > 1).Select(same => same.Key);
 }

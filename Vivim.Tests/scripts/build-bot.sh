@@ -25,18 +25,10 @@ mkdir -p "$folder"
 cd "$folder"
 [ -z "$(ls -A)" ] || fail "$folder is not empty"
 
-# The user's cache may hold an older build under the same version. So it gets a cache of its own, which links only
-# the other packages.
-shared=${NUGET_PACKAGES:-$HOME/.nuget/packages}
-mkdir cache
-find "$shared" -mindepth 1 -maxdepth 1 -not -iname 'vivim.*' -exec ln -s -t cache {} +
-cat > nuget.config << END
-<configuration>
-  <packageSources><add key="vivim" value="$packages" /></packageSources>
-</configuration>
-END
+. "$root/Vivim.Tests/scripts/tools/package-cache.sh"
+use_packages "$packages"
 sed "s|^#:project .*|#:package $library@$version|" "$sample" > "$name.cs"
-NUGET_PACKAGES=$folder/cache dotnet build "$name.cs" -o bin --artifacts-path artifacts -v quiet -nologo \
+dotnet build "$name.cs" -o bin --artifacts-path artifacts -v quiet -nologo \
   --disable-build-servers -p:NuGetAudit=false -p:TreatWarningsAsErrors=true >&2
 cmp "${found[0]}" "cache/${library,,}/$version/${library,,}.$version.nupkg" >&2
 echo "$folder/bin/$name"

@@ -97,6 +97,7 @@ check_archive() {
   local -x PATH=$work/bin:$PATH DOTNET_ROOT=$work/bin
   check_program archive vivim vivim
   check_demo archive vivim
+  expect 0 vivim.extensions.trending.size vivim config show --extensions "$work/the extension/extensions"
 }
 
 # check_demo NAME VIVIM
@@ -108,7 +109,7 @@ check_demo() {
 check_libraries() {
   local name
   # A zip file has the names of its entries in plain text.
-  for name in Vivim.{Client,Protocol,Devices}; do grep -q "lib/.*/$name.xml" "$work/packages/$name".*.nupkg; done
+  for name in Vivim.{Client,Protocol,Devices,Extensions,Testing}; do grep -q "lib/.*/$name.xml" "$work/packages/$name".*.nupkg; done
   echo "PASS  the libraries are packed with their docstrings"
 }
 
@@ -174,12 +175,21 @@ check_bot() {
   echo "PASS  the bot answers each message once, over kill -9"
 }
 
+# check_extension VIVIM
+check_extension() {
+  cd "$work"
+  "$root/Vivim.Tests/scripts/build-extension.sh" packages "the extension" > extension.log 2>&1
+  expect 0 vivim.extensions.trending.size "$1" config show --extensions "the extension/extensions"
+  echo "PASS  the template's test passes on the packages, and the tool loads its extension"
+}
+
 case ${1:-} in
   tool)
     "$root/pack.sh" packages --no-build
     check_libraries
     check_tool
     check_bot "$work/the tool/vivim"
+    check_extension "$work/the tool/vivim"
     ;;
   packages)
     "$root/pack.sh" packages
@@ -187,6 +197,7 @@ case ${1:-} in
     check_tool
     check_bot "$work/the tool/vivim"
     check_demo tool "$work/the tool/vivim"
+    check_extension "$work/the tool/vivim"
     check_archive
     ;;
   clone)

@@ -39,7 +39,7 @@ public sealed class ExtensionClusterTests(PreparedNetwork prepared) : IClassFixt
 
         await using var third = await NodeProcess.StartAsync(prepared.Node(thirdFiles, "node3", FreePort.Next(), more: extended));
         await second.StopAsync();
-        await first.Client.OperateAgents(operatorKey).ApproveDecisionAsync(new() { Id = proposal.Id });
+        await first.Client.OperateAgents(operatorKey).ApproveDecisionAsync(new() { Id = proposal.Id, Digest = proposal.Digest });
         await ann.PostAsync(new("Afternoon") { Tags = ["tea"] });
 
         await AwaitDecision(DecisionState.Done);

@@ -16,7 +16,7 @@ public sealed class ExtensionRestoreTests
         using var files = new NodeFiles();
         using var key = SigningKey.Generate();
         TestExtension.InstallTemplate(files.PathOf("extensions"));
-        var without = $"genesis.block-interval = 100ms, workers.backup.directory = \"{files.PathOf("backups")}\"";
+        var without = $"genesis.block-interval = 250ms, workers.backup.directory = \"{files.PathOf("backups")}\"";
         var with = $"{without}, extensions.folder = \"{files.PathOf("extensions")}\", extensions.trending.size = 2";
         await using (var node = await NodeProcess.StartAsync(files, with))
         {

@@ -12,9 +12,10 @@ using Vivim.Testing;
 
 namespace Vivim.Tests.Agents.Extending;
 
+[SystemTest(SystemPart.Ai)]
 public sealed class ExtensionTests
 {
-    private static readonly (string, string) FastBlocks = ("genesis.block-interval", "100ms");
+    private static readonly (string, string) FastBlocks = ("genesis.block-interval", "250ms");
 
     [Fact]
     public async Task A_handler_that_fails_after_its_write_is_restarted_and_counts_each_post_and_event_once()
@@ -71,7 +72,8 @@ public sealed class ExtensionTests
         Assert.Contains("a secret word", $"{await account.Read("read_thread", new { post = post.Id }, default)}", StringComparison.Ordinal);
         var log = (await node.Agents.ReadDecisionLogAsync(new())).Entries.Where(entry => entry.By == "the extension herald").ToList();
         Assert.Equal(
-            [DecisionLogKind.ExtensionAct, DecisionLogKind.ModelCall, DecisionLogKind.ModelCost], log.Select(entry => entry.Kind).Distinct());
+            [DecisionLogKind.ModelCost, DecisionLogKind.ModelCall, DecisionLogKind.ExtensionAct],
+            log.Select(entry => entry.Kind).Distinct());
         Assert.DoesNotContain(log, entry => entry.Detail.Contains("secret", StringComparison.Ordinal));
         await AssertRefused(ErrorReason.ToolForbidden, () => account.Read("create_post", new { text = "no" }, default));
         await node.Agents.AssertAuditPasses();
@@ -118,7 +120,7 @@ public sealed class ExtensionTests
         var proposal = await node.WaitForDecisionAsync("ringer", DecisionState.AwaitingApproval);
         Assert.Equal(ToolEffect.Irreversible, proposal.Effect);
         Assert.Empty(rung);
-        await node.Agents.ApproveDecisionAsync(new() { Id = proposal.Id });
+        await node.Agents.ApproveDecisionAsync(new() { Id = proposal.Id, Digest = proposal.Digest });
         await node.WaitForDecisionAsync("ringer", DecisionState.Done);
         Assert.Equal([3], rung);
 

@@ -4,7 +4,7 @@
 
 soak_parts=(
   actors nodes scenarios crashes clusters peers floods tor engines webrtc work properties simulator mutants operations readme
-  outages guides hosts releases compose overrides failover public operators packages kubernetes sdk ageing leaks
+  outages guides hosts releases compose extension overrides failover public operators packages kubernetes sdk ageing leaks
   histories-{1..5} web-{1..2} faults-{1..3} alerts-{1..4}
 )
 
@@ -173,6 +173,11 @@ soak_releases() {
 soak_compose() {
   install_docker
   step "docker compose with faults" 29 Vivim.Tests/scripts/compose.sh --faults
+}
+
+soak_extension() {
+  install_docker
+  step "an extension under compose" 29 Vivim.Tests/scripts/compose-extension.sh
 }
 
 soak_overrides() {

@@ -14,7 +14,7 @@ public sealed class DigestTests
 
         await node.Agents.StartAgentAsync(new() { Name = "trending-digest" });
         var proposal = await node.WaitForDecisionAsync("trending-digest", DecisionState.AwaitingApproval);
-        await node.Agents.ApproveDecisionAsync(new() { Id = proposal.Id });
+        await node.Agents.ApproveDecisionAsync(new() { Id = proposal.Id, Digest = proposal.Digest });
 
         var done = await node.WaitForDecisionAsync("trending-digest", DecisionState.Done);
         Assert.Contains("People talk about: coffee", done.Call.Arguments, StringComparison.Ordinal);

@@ -54,21 +54,21 @@ public sealed class TestNode : IAsyncDisposable
     /// <param name="settings">Keys without <c>vivim.</c>, and their values. A folder given as <c>data</c> is kept.</param>
     public static async Task<TestNode> StartAsync(IExtension extension, params (string Key, string Value)[] settings)
     {
-        var folder = Directory.CreateTempSubdirectory("vivim-");
-        WebApplication? app = null;
+        var temporary = Directory.CreateTempSubdirectory("vivim-");
+        WebApplication? host = null;
         try
         {
             var wings = Wing.ListAll(extension);
-            var read = ReadSettings(wings, folder, settings);
-            app = GatewayHost.Build(read, wings);
-            await app.StartAsync();
-            var node = app.Services.GetRequiredService<NodeHost>().Node;
+            var read = ReadSettings(wings, temporary, settings);
+            host = GatewayHost.Build(read, wings);
+            await host.StartAsync();
+            var node = host.Services.GetRequiredService<NodeHost>().Node;
             await node.Start(CancellationToken.None);
-            return new TestNode(app, folder, read.Data, ((ExtensionPart)wings[^1].Part).GetNode(node.Context));
+            return new TestNode(host, temporary, read.Data, ((ExtensionPart)wings[^1].Part).GetNode(node.Context));
         }
         catch
         {
-            await Stop(app, folder);
+            await Stop(host, temporary);
             throw;
         }
     }

@@ -24,6 +24,7 @@ public sealed record Tool(
     /// <summary>The most bytes of the arguments, and of the result.</summary>
     public int MaxJsonBytes { get; init; } = DefaultMaxJsonBytes;
 
+    /// <summary>How long a run may take, before it is cancelled.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether a second run with the same key does no harm. Otherwise an operator decides after a crash.</summary>

@@ -3,8 +3,13 @@ namespace Vivim.Extensions;
 /// <summary>Determines the order in which a worker handles queued messages.</summary>
 public enum MessagePriority
 {
+    /// <summary>Handled first.</summary>
     High,
+
+    /// <summary>The usual priority.</summary>
     Normal,
+
+    /// <summary>Handled last.</summary>
     Low,
 }
 
@@ -92,5 +97,6 @@ public enum RequestFailure
 /// <summary>A request was not answered.</summary>
 public sealed class WorkerRequestException(RequestFailure failure, string message) : Exception(message)
 {
+    /// <summary>Why it was not.</summary>
     public RequestFailure Failure { get; } = failure;
 }

@@ -27,10 +27,13 @@ public sealed record CronTimes : ScheduleTimes
         }
     }
 
+    /// <inheritdoc/>
     public override string Text => $"cron {expression}";
 
+    /// <inheritdoc/>
     public override long? NextAfter(long time) => Next(time, time + (long)Horizon.TotalMilliseconds);
 
+    /// <inheritdoc/>
     /// <remarks>
     /// Searches backwards in growing steps. Otherwise a year's gap in a per-minute schedule would cost half a million steps.
     /// </remarks>
@@ -46,8 +49,10 @@ public sealed record CronTimes : ScheduleTimes
         }
     }
 
+    /// <inheritdoc/>
     public bool Equals(CronTimes? other) => other is not null && expression == other.expression;
 
+    /// <inheritdoc/>
     public override int GetHashCode() => StringComparer.Ordinal.GetHashCode(expression);
 
     private long? Next(long after, long upTo)

@@ -5,6 +5,8 @@ public enum HealthStatus
 {
     /// <summary>Not probed yet.</summary>
     Unknown = 0,
+
+    /// <summary>The worker does its work.</summary>
     Healthy = 1,
 
     /// <summary>The worker is working, but impaired.</summary>

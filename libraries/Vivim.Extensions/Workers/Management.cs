@@ -13,6 +13,7 @@ public sealed record Sign(string Name, double Value, double Limit)
     /// <summary>By how much the node's disk is too full.</summary>
     public const string MissingDisk = "missing-disk-mib";
 
+    /// <summary>The age of the node's newest backup.</summary>
     public const string BackupAge = "backup-age-hours";
 
     /// <summary>The configured peers that are not connected.</summary>
@@ -23,8 +24,13 @@ public sealed record Sign(string Name, double Value, double Limit)
 /// <param name="Name">As in the settings. A time is in milliseconds.</param>
 public sealed record Tunable(string Name, ulong Least, ulong Most)
 {
+    /// <summary>The worker's weight against the others.</summary>
     public static readonly Tunable Priority = new("priority", 1, 10);
+
+    /// <summary>Its share of one processor.</summary>
     public static readonly Tunable MaxCpuPercent = new("max-cpu-percent", 5, 100);
+
+    /// <summary>How long a task or a step may take.</summary>
     public static readonly Tunable Timeout = new("timeout", 10_000, TimeSpan.MillisecondsPerDay);
 }
 

@@ -53,6 +53,7 @@ public abstract record ScheduleTimes
             $"'{text}' is no schedule: allowed are 'every 30s' (ms, s, m, h) and 'cron MINUTE HOUR DAY MONTH WEEKDAY', in UTC");
     }
 
+    /// <inheritdoc/>
     public sealed override string ToString() => Text;
 }
 
@@ -64,6 +65,7 @@ public sealed record IntervalTimes(long IntervalMs) : ScheduleTimes
     /// <summary>The units, longest first. The last unit divides every interval.</summary>
     internal static readonly (string Name, long Length)[] Units = [("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
 
+    /// <inheritdoc/>
     public override string Text
     {
         get
@@ -73,8 +75,10 @@ public sealed record IntervalTimes(long IntervalMs) : ScheduleTimes
         }
     }
 
+    /// <inheritdoc/>
     public override long? NextAfter(long time) => time + IntervalMs;
 
+    /// <inheritdoc/>
     public override long? LatestBetween(long after, long now) =>
         now - after < IntervalMs ? null : after + ((now - after) / IntervalMs * IntervalMs);
 }

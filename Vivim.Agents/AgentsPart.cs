@@ -8,7 +8,7 @@ using Vivim.Agents.Ai.Budgets;
 using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Ai.Embeddings;
 using Vivim.Agents.Ai.Keys;
-using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Catalog;
@@ -113,12 +113,13 @@ public sealed class AgentsPart(IReadOnlyList<ExtensionPlan> extensions) : INodeP
         offers.Require<ILinkCards>(),
         offers.Require<IMessaging>(),
         offers.Require<IMessenger>(),
+        offers.Require<IMessageReader>(),
         offers.Require<IFriendRequests>());
 
     private static AiAccess GetAiAccess(Offers offers) => new(
         offers.Require<ModelAccess>(),
         offers.Require<AiRequests>(),
-        offers.Require<Toolbox>(),
+        offers.Require<ToolShelf>(),
         offers.Require<ApiKeys>(),
         offers.Require<KeyLedger>());
 

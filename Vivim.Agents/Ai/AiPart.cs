@@ -21,6 +21,7 @@ using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Ai.Tables;
 using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Forms.V1;
@@ -33,12 +34,15 @@ namespace Vivim.Agents.Ai;
 
 /// <summary>
 /// API keys, providers and the AI workers, as a part of a node (docs/guides/ai.md).
-/// It offers <see cref="ApiKeys"/>, <see cref="Allocations"/>, <see cref="AiCalls"/>, <see cref="AiBatches"/> and <see cref="AiRequests"/>.
-/// For people's chats it offers <see cref="IAssistant"/> and <see cref="IAiWorkers"/>.
+/// It offers <see cref="ApiKeys"/>, <see cref="Allocations"/>, <see cref="AiCalls"/>, <see cref="AiBatches"/>, <see cref="AiRequests"/>
+/// and <see cref="ToolServerControl"/>. For people's chats it offers <see cref="IAssistant"/>,
+/// <see cref="IAssistantServerTools"/> and <see cref="IAiWorkers"/>.
 /// </summary>
 public sealed class AiPart : INodePart
 {
     private const int Shards = 16;
+
+    private static readonly TimeSpan ServerInterval = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
     public PartDeclaration Declaration { get; } = new("ai")
@@ -86,8 +90,8 @@ public sealed class AiPart : INodePart
         yield return NodeStage.Workers;
         var (meter, masterKeys) = (new AiMeter(node.Meter), new MasterKeys(node.Settings));
         var reservations = new Reservations(ledger, prices, meter);
-        var gate = new ModelGate(
-            node.Offers.Require<IModelOversight>, settings, masterKeys, node.Own(new ProviderNetwork(settings.Proxy)), log);
+        var network = node.Own(new ProviderNetwork(settings.Proxy));
+        var gate = new ModelGate(node.Offers.Require<IModelOversight>, settings, masterKeys, network, log);
         var embedder = node.Offers.Add(node.Own(new Embedder(settings.EmbeddingModel, node.Meter, log)));
         var context = new AttemptContext(settings, reservations, gate, embedder, clock);
         var calls = node.Offers.Add(
@@ -101,8 +105,27 @@ public sealed class AiPart : INodePart
 
         var tools = NodeTools.Create(node.Offers.Require<IChain>(), clock)
             .Concat(programs.Select(program => program.Value.ToTool(program.Key, settings.Tools, starter)));
-        AddWorkers(node, settings, stores, gate, node.Offers.Add(new Toolbox(tools, clock, log)));
+        AddWorkers(node, settings, stores, gate, await StartTools(node, [.. tools], stores, masterKeys, network, cancellation));
         node.Offers.Add(ledger);
+    }
+
+    /// <summary>Joins the node's tools with those of the tool servers. The start waits for no server.</summary>
+    private static async Task<ToolShelf> StartTools(
+        PartContext node, List<Tool> own, AiStores stores, MasterKeys masterKeys, ProviderNetwork network, CancellationToken cancellation)
+    {
+        var log = node.Loggers.CreateLogger<AiPart>();
+        var watch = new ServerWatch(stores, masterKeys, network, node.Clock, log);
+        var calls = new ServerCalls(watch, node.Measure("server-tools"));
+        var tools = node.Offers.Add(new ToolShelf(own, watch, calls, all => new Toolbox(all, node.Clock, log)));
+        var control = node.Offers.Add(new ToolServerControl(stores, masterKeys, watch, tools, node.Clock, log));
+        node.Offers.Require<ApiKeys>().ResealHooks.Add(control.Reseal);
+        await watch.Refresh(cancellation);
+
+        // Two loops, so that a silent server delays no approval.
+        node.StartLoop(Extensions.Loop.Every(ServerInterval, "tool-approvals", watch.Refresh));
+        node.StartLoop(Extensions.Loop.Every(ServerInterval, "tool-servers", watch.LookAtDue));
+        ServerMeter.Watch(node, watch);
+        return tools;
     }
 
     /// <summary>Call it before any part opens its files. Later, a new master key could hide the loss of the real one.</summary>
@@ -131,7 +154,7 @@ public sealed class AiPart : INodePart
         return new ItemStore(stores, quota);
     }
 
-    private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, ModelGate gate, Toolbox tools)
+    private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, ModelGate gate, ToolShelf tools)
     {
         var offers = node.Offers;
         var signals = node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock));
@@ -141,6 +164,7 @@ public sealed class AiPart : INodePart
         var notes = node.Own(new NoteRecall(stores, offers.Require<Embedder>(), node.Clock, node.Stopping));
         var assistant = new Assistant(models, gate, notes, offers.Add<IAiWorkers>(context.LiveJobs));
         offers.Add<IAssistant>(assistant);
+        offers.Add<IAssistantServerTools>(new AssistantServerTools(tools, assistant));
         offers.Add(new AiRequests(settings, jobs, notes, tools, node.Clock));
         node.AddWorkers(settings.Workers.Select(config =>
             new WorkerType(config, settings.Scale.Most, Create) { Scale = settings.Scale, MostlyWaits = true }));

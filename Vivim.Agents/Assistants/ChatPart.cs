@@ -65,7 +65,8 @@ public sealed class ChatPart : INodePart
         // The keys' ledger enforces this total, so it is only shown.
         var budget = new TotalQuota("chat.total-daily-budget", "today's answers", limits.TotalDailyMicros);
         node.Holdings.Totals.Add(new CountedTotal(budget, step => assistant.ReadSpent(step.Cancellation)));
-        var tools = new ChatTools(offers.Require<IAssistantTools>(), limits.Config.ToolOptions, workers);
+        var tools = new ChatTools(
+            offers.Require<IAssistantTools>(), offers.Require<IAssistantServerTools>(), limits.Config.ToolOptions, workers);
         var turns = workers.Define<V1.AnswerJob, V1.MessageRecord>(
             AiWorkerType.Assistant,
             "chat",

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Events;
@@ -13,30 +14,29 @@ using Vivim.Extensions;
 namespace Vivim.Agents.Catalog;
 
 /// <summary>Joins definitions with the node's behaviors and tools.</summary>
-/// <param name="shared">The tools that do not depend on the agent: the node's own, and the operator's programs.</param>
+/// <param name="shared">The tools that do not depend on the agent: the node's own, programs, and those of servers.</param>
 internal sealed class AgentFactory(
     Repertoire repertoire,
-    Toolbox shared,
+    ToolShelf shared,
     AgentSocialTools social,
     AgentNotes notes,
-    Inboxes inboxes,
+    EventAccess events,
     AgentKeys keys,
     TimeProvider clock,
     ILogger log)
 {
+    /// <summary>Becomes another instance whenever a server's tool comes, changes or goes.</summary>
+    public Toolbox SharedTools => shared.Current;
+
     /// <exception cref="SettingsException">The definition names a capability that is taken.</exception>
     public AgentProfile Create(AgentDefinition definition, AgentSection section)
     {
         var context = new AgentContext(definition.Name, cancellation => keys.Open(definition.Name, cancellation));
         var behavior = repertoire.Find(definition.Behavior)
-            ?? (definition.WakesOn.Count > 0
-                ? new EventBehavior(definition, context, inboxes, clock)
-                : new CustomBehavior(definition));
-        var agent = new AgentProfile(
-            definition, behavior, context, new(() => new Toolbox(CreateTools(definition, context), clock, log)))
-        {
-            Extensions = repertoire.ListNeeded(definition, behavior),
-        };
+            ?? (definition.WakesOn.IsEmpty
+                ? new CustomBehavior(definition)
+                : new EventBehavior(new EventScope(definition, context, events)));
+        var agent = Equip(definition, behavior, context);
 
         // A task's input has the format of its behavior, so two behaviors cannot share a capability.
         var builtIn = repertoire.Capabilities.Select(capability => capability.Name);
@@ -45,11 +45,18 @@ internal sealed class AgentFactory(
         return agent;
     }
 
+    /// <summary>Creates an agent with the tools that the node has now.</summary>
+    public AgentProfile Equip(AgentDefinition definition, AgentBehavior behavior, AgentContext context) =>
+        new(definition, behavior, context, new(() => new Toolbox(CreateTools(definition, context, SharedTools), clock, log)))
+        {
+            Extensions = repertoire.ListNeeded(definition, behavior),
+        };
+
     /// <summary>A program takes the place of no tool with the same name, except a note's, which came later.</summary>
-    private IEnumerable<Tool> CreateTools(AgentDefinition definition, AgentContext context) => repertoire
+    private IEnumerable<Tool> CreateTools(AgentDefinition definition, AgentContext context, Toolbox common) => repertoire
         .CreateTools(context)
         .Concat(social.Bind(definition, context))
-        .Concat(shared.Names.Select(shared.Require))
+        .Concat(common.Names.Select(common.Require))
         .Concat(notes.CreateTools(definition.Name))
         .DistinctBy(tool => tool.Name);
 }

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Ai.Keys;
+using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Reasoning;
@@ -14,6 +16,7 @@ internal sealed class DefinitionWatch(
 {
     private readonly Lock gate = new();
     private readonly Dictionary<string, long> revisions = [];
+    private Toolbox? sharedTools;
 
     /// <summary>Loads the agents of the node's settings, and then the stored definitions.</summary>
     /// <exception cref="SettingsException">The node's settings are invalid.</exception>
@@ -23,12 +26,13 @@ internal sealed class DefinitionWatch(
         return Refresh(cancellation);
     }
 
-    /// <summary>Applies the definitions that have changed, at whichever node.</summary>
+    /// <summary>Applies the definitions and the servers' tools that have changed, at whichever node.</summary>
     public async Task Refresh(CancellationToken cancellation)
     {
         var records = await runtime.Store.Read(tables => tables.Agents.List(), cancellation);
         lock (gate)
         {
+            RenewTools();
             foreach (var record in records.Where(record => record.Revision > revisions.GetValueOrDefault(record.Name)))
             {
                 Apply(record);
@@ -48,6 +52,16 @@ internal sealed class DefinitionWatch(
         var definition = reader.Read(section) with { Revision = record.Revision };
         var isRestrained = record.IsAutomatic && definition.Autostart != Autostart.On;
         return factory.Create(isRestrained ? definition.Restrain() : definition, section);
+    }
+
+    private void RenewTools()
+    {
+        if (sharedTools == factory.SharedTools) return;
+        sharedTools = factory.SharedTools;
+        foreach (var agent in runtime.Registry.All.Where(agent => agent.Definition.Tools.Any(ServerToolName.IsValid)))
+        {
+            runtime.Registry.Put(factory.Equip(agent.Definition, agent.Behavior, agent.Context));
+        }
     }
 
     private void Apply(AgentRecord record)

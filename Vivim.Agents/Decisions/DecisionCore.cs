@@ -37,7 +37,7 @@ internal static class DecisionCore
     {
         var writer = new CanonicalWriter().I64(decision.Id).I64(decision.CreatedMs).Text(decision.Agent)
             .Text(decision.Call?.Tool ?? "")
-            .Bytes(System.Text.Encoding.UTF8.GetBytes(decision.Call?.Arguments ?? ""));
+            .Bytes(System.Text.Encoding.UTF8.GetBytes(decision.GetLoggedArguments()));
         return Hash256.Of(writer.Written).ToString();
     }
 

@@ -57,7 +57,7 @@ internal sealed record AgentDefinition(string Name)
 
     public required long DelayMs { get; init; }
 
-    public IReadOnlyList<NotificationKind> WakesOn { get; init; } = [];
+    public WakeEvents WakesOn { get; init; } = WakeEvents.None;
 
     public Autostart Autostart { get; init; }
 
@@ -76,7 +76,7 @@ internal sealed record AgentDefinition(string Name)
     public bool IsCustom => Behavior == Custom;
 
     /// <summary>Whether it must read its notifications to learn of them, and so gets only the unhandled ones.</summary>
-    public bool PollsInbox => IsCustom && WakesOn.Count == 0;
+    public bool PollsInbox => IsCustom && WakesOn.Notifications.Count == 0;
 
     /// <summary>Returns the definition of an agent that only proposes, and shows nothing to a model's provider.</summary>
     public AgentDefinition Restrain() =>

@@ -1,5 +1,6 @@
 using Vivim.Actors.Settings;
 using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
@@ -23,11 +24,6 @@ internal sealed class AgentSection(SettingsReader reader, string name)
     private static readonly Dictionary<string, AutonomyLevel> Levels = Enum.GetValues<AutonomyLevel>()
         .Where(level => level != AutonomyLevel.Unspecified)
         .ToDictionary(level => KebabCase.Of($"{level}"));
-
-    /// <summary>No node lists invitations to circles, because only devices can read them.</summary>
-    private static readonly Dictionary<string, NotificationKind> Events = Enum.GetValues<NotificationKind>()
-        .Except([NotificationKind.Unspecified, NotificationKind.CircleInvitation])
-        .ToDictionary(kind => KebabCase.Of($"{kind}"));
 
     public static void ValidateName(string name)
     {
@@ -53,9 +49,9 @@ internal sealed class AgentSection(SettingsReader reader, string name)
             Level = Levels[reader.OneOf(Key("level"), [.. Levels.Keys])],
             Interval = ReadDuration("interval"),
             Instructions = instructions,
-            Tools = ReadChoices("tools", listTools),
+            Tools = ReadTools("tools", listTools),
             Capabilities = ReadList("capabilities"),
-            CriticalTools = ReadChoices("critical-tools", listTools),
+            CriticalTools = ReadTools("critical-tools", listTools),
             IsOnDemand = reader.Flag(Key("on-demand")),
             Model = ReadModel(),
             DailyBudgetMicros = reader.DailyBudget(Key("budget")),
@@ -65,18 +61,18 @@ internal sealed class AgentSection(SettingsReader reader, string name)
             ApprovalTimeoutMs = (long)ReadDuration("approval-timeout").TotalMilliseconds,
             VoteTimeoutMs = (long)ReadDuration("vote-timeout").TotalMilliseconds,
             DelayMs = (long)ReadDuration("delay").TotalMilliseconds,
-            WakesOn = ReadChoices("wakes-on", () => Events.Keys).ConvertAll(kind => Events[kind]),
+            WakesOn = ReadEvents(),
             Autostart = ReadAutostart(),
             MaxSteps = (int)reader.Number(Key("max-steps"), 1, 50),
             MaxTurns = (int)reader.Number(Key("max-turns"), 1, 1_000),
             DisplayName = ReadLine("display-name", Document.MaxNameLength) is { Length: > 0 } given ? given : name,
             About = ReadLine("about", MaxAboutLength),
         };
-        if (definition is { WakesOn.Count: 0 } or { IsCustom: true, IsOnDemand: false }) return definition;
+        if (definition is { WakesOn.IsEmpty: true } or { IsCustom: true, IsOnDemand: false }) return definition;
 
         // The defaults' events are meant for the agents that can have some.
         return Key("wakes-on") == $"{Section}.defaults.wakes-on"
-            ? definition with { WakesOn = [] }
+            ? definition with { WakesOn = WakeEvents.None }
             : throw Reject("wakes-on", "no event, unless the behavior is custom and on-demand is false");
     }
 
@@ -86,10 +82,23 @@ internal sealed class AgentSection(SettingsReader reader, string name)
 
     private List<string> ReadList(string setting) => [.. reader.List(Key(setting)).Distinct()];
 
-    private List<string> ReadChoices(string setting, Func<IReadOnlyCollection<string>> listAllowed) =>
-        ReadList(setting) is var chosen && chosen.TrueForAll(item => listAllowed().Contains(item))
+    private WakeEvents ReadEvents()
+    {
+        try
+        {
+            return WakeEvents.Parse(reader.List(Key("wakes-on")));
+        }
+        catch (FormatException e)
+        {
+            throw Reject("wakes-on", PrintableText.Of(e.Message));
+        }
+    }
+
+    /// <summary>A server's tool counts by its form alone, so that a definition outlasts the tool's absence.</summary>
+    private List<string> ReadTools(string setting, Func<IReadOnlyCollection<string>> listAllowed) =>
+        ReadList(setting) is var chosen && chosen.TrueForAll(tool => ServerToolName.IsValid(tool) || listAllowed().Contains(tool))
             ? chosen
-            : throw Reject(setting, string.Join(", ", listAllowed()));
+            : throw Reject(setting, $"{string.Join(", ", listAllowed())}, or a server's tool as SERVER__TOOL");
 
     private string ReadLine(string setting, int maxLength) =>
         reader.Text(Key(setting)).Trim() is var line && line.Length <= maxLength && PrintableText.Of(line) == line

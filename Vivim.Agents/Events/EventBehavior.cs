@@ -1,72 +1,60 @@
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Ai.Wire;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Definitions;
-using Vivim.Agents.Persistence;
-using Vivim.Agents.SocialTools;
 using Vivim.Extensions;
-using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Social.Feeds;
 
 namespace Vivim.Agents.Events;
 
-/// <summary>An agent that the operator defines, and that events wake. Each of its notifications is one task.</summary>
-internal sealed class EventBehavior(AgentDefinition definition, AgentContext owner, Inboxes inboxes, TimeProvider clock)
-    : CustomBehavior(definition)
+/// <summary>An agent that the operator defines, and that events wake. Each event is one task.</summary>
+internal sealed class EventBehavior(EventScope scope) : CustomBehavior(scope.Definition)
 {
-    private const string Prefix = "event/";
-    private const int MaxTasksPerCycle = 20;
+    /// <summary>The most tasks that one source adds to a cycle.</summary>
+    private const int MaxTasksPerSource = 20;
 
-    /// <summary>How long a post's text may take to come from another operator, before the task begins without it.</summary>
-    private static readonly TimeSpan TextPatience = TimeSpan.FromMinutes(10);
+    private readonly MessageEvents messages = new(scope);
 
     public override async Task<Observation> Observe(AgentContext agent, string cursor, CancellationToken cancellation)
     {
-        var reader = await Inboxes.GetReader(agent, cancellation);
-        var open = await inboxes.ListNew(agent, IsHandled, cancellation);
+        IEventSource[] sources =
+        [
+            new NotificationEvents(scope),
+            messages,
+            .. Definition.WakesOn.Tags.Select(tag => new TagEvents(scope, tag)),
+            .. Definition.WakesOn.Schedules.Select(times => new ScheduleEvents(scope, times)),
+        ];
         List<AgentTask> tasks = [];
-        List<string> passedOver = [];
-        foreach (var notification in open.TakeWhile(_ => tasks.Count < MaxTasksPerCycle))
-        {
-            var post = await FindPost(reader, notification.Post, cancellation);
-            if (!Wakes(notification, post, reader.Person)) passedOver.Add(notification.Cursor);
-            else if (!AwaitsText(post)) tasks.Add(CreateTask(notification));
-        }
-
-        if (passedOver.Count > 0) await inboxes.PassOver(agent, passedOver);
-        return new Observation(tasks, []) { HasMore = tasks.Count == MaxTasksPerCycle };
+        foreach (var source in sources) tasks.AddRange(await source.ListNew(MaxTasksPerSource, cancellation));
+        return new Observation(tasks, []) { HasMore = tasks.Count >= MaxTasksPerSource };
     }
 
     public override Task<IReadOnlyList<Proposal>> Decide(
         AgentContext agent, AgentTask task, CancellationToken cancellation) =>
-        Task.FromResult(FollowLines(IsEvent(task) ? Definition.Instructions : task.Input));
+        Task.FromResult(FollowLines(EventScope.IsEvent(task) ? Definition.Instructions : task.Input));
 
     /// <summary>An event comes only once, so an outage must not use it up.</summary>
     public override bool NeedsVerdict(AgentTask task, IReadOnlyList<Proposal> byRules) =>
-        IsEvent(task) && byRules.All(rule => rule.Call is null);
+        EventScope.IsEvent(task) && byRules.All(rule => rule.Call is null);
 
     public override async Task<IReadOnlyList<TaskText>> LoadTexts(AgentTask task, CancellationToken cancellation)
     {
-        if (!IsEvent(task)) return [];
+        if (!EventScope.IsEvent(task)) return [];
         var facts = ToolJson.TryRead(task.Input);
-        var reader = await Inboxes.GetReader(owner, cancellation);
-        List<TaskText> texts = [];
-        if (await FindPost(reader, facts.Text("post") ?? "", cancellation) is { } post)
+        if (facts.Text("actor") is not { } did) return [];
+        var reader = await Inboxes.GetReader(scope.Agent, cancellation);
+        var texts = task.IsPrivate ? await messages.LoadTexts(task, cancellation) : [];
+        if (await scope.FindPost(reader, facts.Text("post") ?? "", cancellation) is { } post)
         {
             texts.Add(Describe("post", post));
-            if (await FindPost(reader, post.ReplyTo, cancellation) is { } parent) texts.Add(Describe("replies to", parent));
-            if (await FindPost(reader, post.Quote, cancellation) is { } quoted) texts.Add(Describe("quotes", quoted));
+            if (await scope.FindPost(reader, post.ReplyTo, cancellation) is { } parent) texts.Add(Describe("replies to", parent));
+            if (await scope.FindPost(reader, post.Quote, cancellation) is { } quoted) texts.Add(Describe("quotes", quoted));
         }
 
-        var actor = (await inboxes.Social.GetProfiles(reader, [Did.Parse(facts.Text("actor")!)], cancellation))[0];
+        var actor = (await scope.Social.GetProfiles(reader, [Did.Parse(did)], cancellation))[0];
         if (actor.Name.Length > 0) texts.Add(new TaskText { Relation = "name", Id = actor.Did, Text = actor.Name });
         return texts;
     }
-
-    /// <summary>The id of an assigned task has no slash.</summary>
-    private static bool IsEvent(AgentTask task) => task.Id.StartsWith(Prefix, StringComparison.Ordinal);
 
     private static TaskText Describe(string relation, FeedPost post) => new()
     {
@@ -75,41 +63,4 @@ internal sealed class EventBehavior(AgentDefinition definition, AgentContext own
         Author = post.Author,
         Text = string.Join('\n', [post.ContentWarning, post.Text, .. post.Attachments.Select(file => file.Alt)]).Trim(),
     };
-
-    /// <summary>A task's id names the cause and not its cursor, so following twice wakes the agent once.</summary>
-    private string CreateId(Notification one) => $"{Prefix}{Definition.Name}/{KebabCase.Of($"{one.Kind}")}/" + one.Kind switch
-    {
-        NotificationKind.Reaction => $"{one.Post}/{one.Actor}",
-        _ => one.Post.Length > 0 ? one.Post : one.Actor,
-    };
-
-    private AgentTask CreateTask(Notification notification)
-    {
-        var kind = KebabCase.Of($"{notification.Kind}");
-        return new AgentTask
-        {
-            Id = CreateId(notification),
-            Capability = Capabilities[0].Name,
-            Summary = $"Handle the {kind} from {notification.Actor}",
-            Input = SocialJson.Write(new { Event = kind, notification.Actor, Post = notification.Post.OrNull() }),
-        };
-    }
-
-    private bool IsHandled(AgentTables tables, Notification one) =>
-        !(Definition.WakesOn.Contains(one.Kind) || MayBeMention(one))
-        || tables.Decisions.FindLatest(Definition.Name, CreateId(one)) is not null;
-
-    /// <summary>A reply or a quote that also mentions the agent notifies it only as the former.</summary>
-    private bool MayBeMention(Notification one) =>
-        one.Kind is NotificationKind.Reply or NotificationKind.Quote && Definition.WakesOn.Contains(NotificationKind.Mention);
-
-    private bool Wakes(Notification one, FeedPost? post, Did agent) =>
-        Definition.WakesOn.Contains(one.Kind) || post?.Mentions.Contains($"{agent}") == true;
-
-    private bool AwaitsText(FeedPost? post) => post is { Missing.Length: > 0 }
-        && clock.GetUtcNow() < DateTimeOffset.FromUnixTimeMilliseconds(post.TimeMs) + TextPatience;
-
-    private async Task<FeedPost?> FindPost(Reader reader, string id, CancellationToken cancellation) => id.Length == 0
-        ? null
-        : (await inboxes.Social.FindPosts(reader, [Hash256.FromHex(id)], cancellation)).Find(post => !post.IsDeleted);
 }

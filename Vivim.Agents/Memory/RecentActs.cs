@@ -47,8 +47,10 @@ internal static class RecentActs
         return acts;
     }
 
+    /// <summary>What it has written to one person in private must not reach a prompt that another can sway.</summary>
     private static bool IsAct(Decision decision) =>
-        decision is { Call: not null, State: not DecisionState.Refused, FailedReviews: 0 } && !decision.BeginsTask();
+        decision is { Call: not null, State: not DecisionState.Refused, FailedReviews: 0, Task.IsPrivate: false }
+        && !decision.BeginsTask();
 
     /// <summary>Data written by 0.1 has no list, so its acts are looked for among the agent's last entries.</summary>
     private static IEnumerable<long> ListIds(AgentTables tables, AgentRecord record) => record.RecentActs.Count > 0

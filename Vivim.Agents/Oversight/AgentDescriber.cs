@@ -1,10 +1,10 @@
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Presence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
-using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -81,14 +81,15 @@ internal sealed class AgentDescriber(AgentRuntime runtime, Reasoner reasoner, Pr
         agent.DailyBudgetMicros = definition.DailyBudgetMicros;
         agent.Weight = definition.Weight;
         agent.ModelFailure = profile.FindModelFailure(tables);
-        agent.WakesOn.AddRange(definition.WakesOn.Select(kind => KebabCase.Of($"{kind}")));
+        agent.WakesOn.AddRange(definition.WakesOn.Names);
         agent.PublicName = ProfilePublisher.IsPublic(definition) ? definition.DisplayName : "";
         return agent;
     }
 
     private async Task<List<string>> FindWarnings(AgentProfile agent, string did, CancellationToken cancellation)
     {
-        List<string> warnings = [];
+        List<string> warnings =
+            [.. agent.Definition.Tools.Where(agent.IsWithheld).Select(tool => ServerToolName.RefuseUnapproved(tool).Message)];
         if (agent.Behavior is CustomBehavior { NeedsModel: true }
             && await reasoner.FindLackOfModel(agent, cancellation) is { } lack)
         {

@@ -16,7 +16,8 @@ internal static class AgentData
 
         // A program that does not know the segments would find a log with gaps.
         new Migration(4, SegmentTable.Schema + AnchorTable.SequenceIndex),
-        new Migration(5, IncidentTable.Schema) { IsAdditive = true });
+        new Migration(5, IncidentTable.Schema) { IsAdditive = true },
+        new Migration(6, CursorTable.Schema + PrivateTable.Schema) { IsAdditive = true });
 
     public static readonly PartTables Tables = new(
         "agents",
@@ -25,7 +26,7 @@ internal static class AgentData
         [
             "agent_log", "agent_decision", "agent_state", "agent_stop", "agent_key", "agent_assignment", "agent_anchor",
             "agent_grant", "agent_request", "agent_transaction", "agent_turn", "agent_segment", "agent_segment_agent",
-            "agent_baseline", "agent_incident",
+            "agent_baseline", "agent_incident", "agent_cursor",
         ])
     {
         Bound = "decision-log.keep",

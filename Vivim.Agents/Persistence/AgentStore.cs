@@ -36,6 +36,14 @@ internal sealed class AgentStore(TableStore store, TimeProvider clock)
         return await TryPurge(cancellation);
     }
 
+    /// <summary>Deletes the private fields of decisions once their time is over.</summary>
+    public async Task EraseExpired(CancellationToken cancellation)
+    {
+        if (!await Read(tables => tables.Private.HasExpired(), cancellation)) return;
+        await Write(tables => tables.Private.DeleteExpired());
+        await TryPurge(cancellation);
+    }
+
     /// <inheritdoc cref="Storage.Tables.SqlDatabase.TryPurge"/>
     public Task<bool> TryPurge(CancellationToken cancellation) => store.Run(store.Writer.TryPurge, cancellation);
 }

@@ -12,7 +12,11 @@ internal sealed class AgentTables(Sql sql, TimeProvider clock)
 
     public SegmentTable Segments => field ??= new(sql);
 
-    public DecisionTable Decisions => new(sql, Log, Segments, NowMs);
+    public DecisionTable Decisions => new(sql, Log, Segments, Private, NowMs);
+
+    public PrivateTable Private => new(sql, NowMs);
+
+    public CursorTable Cursors => new(sql);
 
     public AgentTable Agents => new(sql, Log, NowMs);
 

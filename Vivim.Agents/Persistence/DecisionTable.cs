@@ -1,5 +1,7 @@
 using System.Data;
+using System.Security.Cryptography;
 using System.Text;
+using Google.Protobuf;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Protocol;
@@ -13,7 +15,7 @@ namespace Vivim.Agents.Persistence;
 /// <summary>
 /// An index of the log. A row points to a decision's newest entry and holds no copy, so no decision changes unlogged.
 /// </summary>
-internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments, long nowMs)
+internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments, PrivateTable unlogged, long nowMs)
 {
     public const string Schema = $"""
         CREATE TABLE IF NOT EXISTS agent_decision (
@@ -49,6 +51,7 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
     {
         decision.Id = log.Head.Sequence + 1;
         decision.CreatedMs = nowMs;
+        if (decision.Task.IsPrivate) decision.Salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(PrivacyCore.SaltSize));
         decision.Digest = decision.ComputeDigest();
     }
 
@@ -65,8 +68,9 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
             Agent = decision.Agent,
             By = by,
             Detail = detail,
-            Decision = decision,
+            Decision = decision.Conceal(),
         });
+        if (!decision.Salt.IsEmpty) unlogged.Save(decision);
         sql.Execute(
             """
             INSERT INTO agent_decision (id, agent, task, tool, target, state, due_ms, updated_ms, rating, sequence)
@@ -249,7 +253,7 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
         [
             .. rows.Select(row => row.Bytes.Length > 0 ? row : segments.FindEntry(row.Sequence))
                 .OfType<StoredEntry>()
-                .Select(stored => DecisionLogEntry.Parser.ParseFrom(stored.Bytes).Decision),
+                .Select(stored => unlogged.Reveal(DecisionLogEntry.Parser.ParseFrom(stored.Bytes).Decision)),
         ];
     }
 }

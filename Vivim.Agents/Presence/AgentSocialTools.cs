@@ -25,12 +25,18 @@ internal sealed class AgentSocialTools(
         "Reads your new replies, mentions, reactions, followers and friend requests, oldest first. "
         + "None comes again once you have answered it, or have ended a task without answering any.";
 
+    private const string AnswerDescription =
+        "Sends a private message, marked as an AI's. To answer one, send to the task's actor. Their reply is a new task.";
+
     public IEnumerable<Tool> Bind(AgentDefinition agent, AgentContext context) => registry.All.Select(tool =>
         registry.Bind(tool, (json, key, cancellation) => Run(agent, context, tool, json, key, cancellation)) with
         {
-            Description = agent.PollsInbox && tool.Name == SocialToolNames.ReadNotifications
-                ? InboxDescription
-                : tool.Description,
+            Description = tool.Name switch
+            {
+                SocialToolNames.ReadNotifications when agent.PollsInbox => InboxDescription,
+                SocialToolNames.SendMessage when agent.WakesOn.HasMessages => AnswerDescription,
+                _ => tool.Description,
+            },
             Screen = (json, cancellation) => Screen(agent, context, tool, json, cancellation),
         });
 

@@ -39,7 +39,7 @@ internal sealed class ProfilePublisher(
 
     /// <summary>Whether an agent has a profile. One that only serves the node needs none.</summary>
     public static bool IsPublic(AgentDefinition agent) =>
-        agent.WakesOn.Count > 0 || agent.Tools.Intersect(SocialToolNames.All).Any();
+        agent.WakesOn.Notifications.Count > 0 || agent.WakesOn.HasMessages || agent.Tools.Intersect(SocialToolNames.All).Any();
 
     /// <summary>Completes when the chain has the agent's profile. Callers share one attempt, which outlives them.</summary>
     /// <exception cref="CallRefusedException">The chain or the store cannot take it now.</exception>
@@ -123,7 +123,8 @@ internal sealed class ProfilePublisher(
     {
         var did = account.Did;
         await account.EnsureRegistered(stopping);
-        if (agent.WakesOn.Contains(V1.NotificationKind.FriendRequest) || agent.Tools.Contains(SocialToolNames.SendFriendRequest))
+        if (agent.WakesOn.HasMessages || agent.WakesOn.Notifications.Contains(V1.NotificationKind.FriendRequest)
+            || agent.Tools.Contains(SocialToolNames.SendFriendRequest))
         {
             await NameMailbox(account);
         }
@@ -147,7 +148,7 @@ internal sealed class ProfilePublisher(
         }
     }
 
-    /// <summary>Other operators pass a friend request on to its addressee's mailbox.</summary>
+    /// <summary>Other operators pass a message or a friend request on to its addressee's mailbox.</summary>
     private async Task NameMailbox(ChainAccount account)
     {
         var home = await messaging.GetHome(stopping);

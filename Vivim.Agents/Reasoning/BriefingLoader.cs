@@ -23,6 +23,9 @@ internal sealed class BriefingLoader(AgentStore store, AgentNotes notes)
         var task = transcript.Task;
         var texts = await agent.Behavior.LoadTexts(task, cancellation);
         var rated = await store.Read(tables => tables.Decisions.ListCriticized(agent.Name, RecalledFeedback), cancellation);
+
+        // One person's messages must not reach a prompt that another can sway.
+        rated.RemoveAll(past => past.Task.IsPrivate);
         foreach (var past in rated) past.Texts.AddRange(await agent.Behavior.LoadTexts(past.Task, cancellation));
 
         var maxTokens = agent.Definition.MaxTokens;

@@ -59,14 +59,12 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
         CancellationToken cancellation)
     {
         transcript.Steps++;
-        var capability = agent.RequireCapability(task);
+        var tools = agent.RequireCapability(task).Tools.Where(tool => !agent.IsWithheld(tool)).ToList();
         var messages = await CreateMessages(briefing, byRules, routes, cancellation);
         var options = new ChatOptions
         {
             MaxOutputTokens = models.Calls.OutputLimit(null),
-            Tools = capability.Tools.Count == 0
-                ? null
-                : [.. capability.Tools.Select(agent.Tools.Require).Select(AgentPrompt.Declare)],
+            Tools = tools.Count == 0 ? null : [.. tools.Select(agent.Tools.Require).Select(AgentPrompt.Declare)],
         };
         model = routes[0].Model;
         using var client = new BudgetedChatClient(models, order with { Subject = $"task {task.Id}" })
@@ -242,11 +240,12 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
 
     private async Task LogAndPermit(ToolCall read, CancellationToken cancellation)
     {
+        var call = task.IsPrivate ? read.Tool : $"{read.Tool} {read.Arguments}";
         var entry = new DecisionLogEntry
         {
             Kind = DecisionLogKind.Read,
             Agent = agent.Name,
-            Detail = PrintableText.Of($"{read.Tool} {read.Arguments}, for task {task.Id}", DecisionCore.MaxTextLength),
+            Detail = PrintableText.Of($"{call}, for task {task.Id}", DecisionCore.MaxTextLength),
         };
         await runtime.Store.Write(tables =>
         {

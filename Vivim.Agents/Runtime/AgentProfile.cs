@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
@@ -45,7 +46,7 @@ internal sealed class AgentProfile(
     /// <summary>The time between two observations.</summary>
     public TimeSpan Sleep => definition switch
     {
-        { WakesOn.Count: > 0 } when definition.Interval > MaxEventSleep => MaxEventSleep,
+        { WakesOn.IsEmpty: false } when definition.Interval > MaxEventSleep => MaxEventSleep,
         { IsCustom: true } when definition.Interval > MaxCustomSleep => MaxCustomSleep,
         _ => definition.Interval,
     };
@@ -125,6 +126,7 @@ internal sealed class AgentProfile(
             Id = $"undo/{original.Id}",
             Capability = original.Task.Capability,
             Summary = $"Undo decision {original.Id}",
+            IsPrivate = original.Task.IsPrivate && !original.IsRolledBack(),
         };
         var undo = Draft(task, Proposal.NoAction(reason));
         SetCall(undo, call);
@@ -140,6 +142,7 @@ internal sealed class AgentProfile(
         {
             if (!RequireCapability(task).Tools.Contains(call.Tool))
                 return $"the tool {Sanitize(call).Tool} is not granted for {task.Capability}";
+            if (IsWithheld(call.Tool)) throw ServerToolName.RefuseUnapproved(call.Tool);
             var arguments = ParseArguments(call);
             return task.BoundArguments
                 .Where(bound => arguments.TryGetProperty(bound.Key, out var given) && $"{given}" != bound.Value)
@@ -169,6 +172,9 @@ internal sealed class AgentProfile(
     public string? FindApprovalReason(ToolCall call) => Tools.Names.Contains(call.Tool)
         ? Tools.Require(call.Tool).FindApprovalReason?.Invoke(ParseArguments(call))
         : null;
+
+    /// <summary>Whether a tool is a server's, and lacks a valid approval.</summary>
+    public bool IsWithheld(string tool) => ServerToolName.IsValid(tool) && !Tools.Names.Contains(tool);
 
     public bool IsCritical(ToolCall call) => definition.CriticalTools.Contains(call.Tool);
 

@@ -32,7 +32,11 @@ internal sealed class ApprovalGate(AgentTables tables, AgentProfile agent)
     /// <returns>False if the decision has moved to another state.</returns>
     public bool Confirm(Decision decision)
     {
-        if (decision.Undoes == 0 && !decision.BeginsTask() && agent.FindViolation(decision.Task, decision.Call) is { } violation)
+        if (decision.IsConcealed() && !decision.BeginsTask())
+        {
+            decision.MoveTo(DecisionState.Refused, "the call's private arguments are no longer kept");
+        }
+        else if (decision.Undoes == 0 && !decision.BeginsTask() && agent.FindViolation(decision.Task, decision.Call) is { } violation)
         {
             decision.MoveTo(DecisionState.Refused, violation);
         }

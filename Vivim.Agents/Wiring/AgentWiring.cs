@@ -33,6 +33,7 @@ internal sealed class AgentWiring
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AutostartInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProfileInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ErasureInterval = TimeSpan.FromMinutes(1);
 
     private readonly PartContext node;
     private readonly AgentsSettings settings;
@@ -66,7 +67,8 @@ internal sealed class AgentWiring
         var inboxes = new Inboxes(social.Reader, store, node.Clock);
         var exchanges = new ExchangeGuard(chain, social.Reader, social.Posts, store);
         var tools = new AgentSocialTools(SocialTools, chain, profiles, exchanges, inboxes, node.Clock);
-        var factory = new AgentFactory(repertoire, ai.Toolbox, tools, notes, inboxes, Runtime.Keys, node.Clock, Runtime.Log);
+        var events = new EventAccess(inboxes, social.Messages, store, node.Clock);
+        var factory = new AgentFactory(repertoire, ai.Tools, tools, notes, events, Runtime.Keys, node.Clock, Runtime.Log);
         definitions = new DefinitionWatch(Runtime, settings.Definitions, factory, ai.Models.Budgets);
         node.Offers.Add(new AccountServices(Runtime, tools, settings.Definitions.Read(settings.Definitions.Open("extension", []))));
         Reasoner = new Reasoner(Runtime, ai.Models, new BriefingLoader(store, notes));
@@ -128,6 +130,7 @@ internal sealed class AgentWiring
         duties.StartOnEveryNode("agent-monitor", SweepInterval, new OversightMonitor(Runtime, node.Meter).Refresh);
         duties.StartOnLeader("agent-coordinator", SweepInterval, new AgentCoordinator(Runtime).Sweep);
         duties.StartOnLeader("agent-log-anchorer", settings.AnchorInterval, anchorer.AnchorNewEntries);
+        duties.StartOnLeader("agent-private-texts", ErasureInterval, Runtime.Store.EraseExpired);
         duties.StartOnLeader("agent-profiles", ProfileInterval, token => profiles.CatchUp(Runtime.Registry.Definitions, token));
     }
 

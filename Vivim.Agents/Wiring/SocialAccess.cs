@@ -14,4 +14,5 @@ internal sealed record SocialAccess(
     ILinkCards Cards,
     IMessaging Messaging,
     IMessenger Messenger,
+    IMessageReader Messages,
     IFriendRequests FriendRequests);

@@ -270,7 +270,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason PromptTooLong =
         Row(StatusCode.InvalidArgument, "shorten the question, or raise the budget of input tokens");
     public static readonly ErrorReason ProviderAddressForbidden =
-        Row(StatusCode.FailedPrecondition, "add the key with --allow-private-address if the address is meant");
+        Row(StatusCode.FailedPrecondition, "add the key or the tool server with --allow-private-address if the address is meant");
     public static readonly ErrorReason ProviderRateLimited =
         Temporary(StatusCode.ResourceExhausted, "the provider has answered 429: wait, or add another provider key");
     public static readonly ErrorReason ProviderUnavailable =
@@ -291,7 +291,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason ToolFailed =
         Row(StatusCode.Aborted, "the tool has failed, was killed or gave a wrong result: the message says which");
     public static readonly ErrorReason AiRecordUnknown =
-        Row(StatusCode.NotFound, "take the id of an open call, a batch or a note that exists");
+        Row(StatusCode.NotFound, "name an open call, a batch, a note or a tool server that exists");
     public static readonly ErrorReason AiLimited =
         Row(
             StatusCode.ResourceExhausted,

@@ -35,6 +35,9 @@ public interface ISocialReader
     /// <summary>Finds the posts that have all words of a text.</summary>
     Task<ListPostsResponse> SearchPosts(Reader reader, string text, PageRequest page, CancellationToken cancellation);
 
+    /// <summary>Reads the posts that have a hashtag, newest first.</summary>
+    Task<ListPostsResponse> ListTagged(Reader reader, string tag, PageRequest page, CancellationToken cancellation);
+
     /// <summary>Finds the posts with some ids, as far as the reader sees them.</summary>
     Task<List<FeedPost>> FindPosts(Reader reader, IReadOnlyList<Hash256> ids, CancellationToken cancellation);
 
@@ -89,6 +92,10 @@ internal sealed class SocialReader(FeedQueries feeds, PeopleQueries people, Pref
     public async Task<ListPostsResponse> SearchPosts(
         Reader reader, string text, PageRequest page, CancellationToken cancellation) =>
         await ReadPage(await GetViewer(reader, cancellation), FeedQueries.Search(text), page, cancellation);
+
+    public async Task<ListPostsResponse> ListTagged(
+        Reader reader, string tag, PageRequest page, CancellationToken cancellation) =>
+        await ReadPage(await GetViewer(reader, cancellation), FeedQueries.Tag(tag), page, cancellation);
 
     public async Task<List<FeedPost>> FindPosts(Reader reader, IReadOnlyList<Hash256> ids, CancellationToken cancellation)
     {

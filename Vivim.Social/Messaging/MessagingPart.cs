@@ -19,7 +19,7 @@ namespace Vivim.Social.Messaging;
 /// <summary>
 /// Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>,
 /// <see cref="IOperatorFinder"/>, <see cref="IArrivals"/>, <see cref="IDeliveries"/>, <see cref="IFriendRequests"/>,
-/// and the delegates' <see cref="IMessenger"/>.
+/// the delegates' <see cref="IMessenger"/>, and the agents' <see cref="IMessageReader"/>.
 /// </summary>
 public sealed class MessagingPart : INodePart
 {
@@ -91,6 +91,7 @@ public sealed class MessagingPart : INodePart
         node.Offers.Add<IArrivals>(server.Arrivals);
         node.Offers.Add<IMessaging>(node.Offers.Add(server.Messaging));
         node.Offers.Add<IMessenger>(new DelegateMessenger(server.Messaging, node.Offers.Require<IChain>(), node.Clock));
+        node.Offers.Add<IMessageReader>(new MessageReader(server.Messaging, node.Offers.Require<IChain>(), node.Clock));
         node.GcJobs.Add(new GcJob(settings.Upkeep, server.Prune) { FreesDisk = true });
     }
 

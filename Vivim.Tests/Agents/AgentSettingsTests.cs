@@ -30,6 +30,17 @@ public sealed class AgentSettingsTests : IDisposable
         Assert.Equal(1u, agent.Weight);
     }
 
+    [Fact]
+    public void A_cron_expression_keeps_its_commas_and_a_servers_tool_need_not_exist_yet()
+    {
+        var reader = Read("agents.night-watch { wakes-on = \"cron 0,30 9 * * 1,3, message, tag:help\", tools = shop__get_price }");
+
+        var agent = AgentsSettings.From(reader, Wing.BuiltInExtensions).Agents[2];
+
+        Assert.Equal(["cron 0,30 9 * * 1,3", "message", "tag:help"], agent.WakesOn.Names);
+        Assert.Equal(["shop__get_price"], agent.Tools);
+    }
+
     [Theory]
     [InlineData("agents.x.levle = manual", "levle is unknown; allowed here: .*level")]
     [InlineData("agents.x.level = boss", "allowed: manual, advisory")]
@@ -40,6 +51,9 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("agents.x = on", "agents.x is unknown")]
     [InlineData("agents.7up.level = manual", "name is a letter")]
     [InlineData("agents.x.wakes-on = [mention, rain]", "allowed: reply, quote, mention")]
+    [InlineData("agents.x.wakes-on = \"tag:two words\"", "tag: and one word")]
+    [InlineData("agents.x.wakes-on = \"every day\"", "'every day' is no schedule")]
+    [InlineData("agents.x.wakes-on = \"cron 0 9 * *\"", "no cron expression")]
     [InlineData("agents.moderation.wakes-on = mention", "unless the behavior is custom")]
     [InlineData("agents.x.display-name = \"a\\nb\"", "one line of at most 64")]
     public void A_wrong_definition_names_its_fault(string settings, string fault) =>

@@ -118,19 +118,29 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
         var message = new JsonObject { ["role"] = "assistant", ["content"] = "all is well" };
         if (line?.Split(' ', 2) is [var name, var arguments])
         {
-            var call = new { id = $"call{Prompts.Count}", type = "function", function = new { name, arguments } };
+            var call = new { index = 0, id = $"call{Prompts.Count}", type = "function", function = new { name, arguments } };
             message["tool_calls"] = new JsonArray(JsonSerializer.SerializeToNode(call));
         }
 
-        return Results.Json(new
+        var isStream = (bool?)request["stream"] == true;
+        var choice = new JsonObject
+        {
+            ["index"] = 0,
+            [isStream ? "delta" : "message"] = message,
+            ["finish_reason"] = line is null ? "stop" : "tool_calls",
+        };
+        var answer = JsonSerializer.Serialize(new
         {
             id = "c1",
-            @object = "chat.completion",
+            @object = isStream ? "chat.completion.chunk" : "chat.completion",
             created = 1,
             model = $"{request["model"]}",
-            choices = new[] { new { index = 0, message, finish_reason = line is null ? "stop" : "tool_calls" } },
+            choices = new[] { choice },
             usage = new { prompt_tokens = 100, completion_tokens = 10, total_tokens = 110 },
         });
+        return isStream
+            ? Results.Text($"data: {answer}\n\ndata: [DONE]\n\n", "text/event-stream")
+            : Results.Text(answer, "application/json");
     }
 
     private sealed record Effect(string Tool, string Door, string Key);

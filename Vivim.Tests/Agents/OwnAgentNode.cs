@@ -45,7 +45,8 @@ public sealed class OwnAgentNode : IAsyncLifetime
     /// <summary>Defines and starts an agent.</summary>
     internal async Task<Did> Start(string name, params string[] settings)
     {
-        await Agents.Define(name, [$"instructions=You are {name}.", .. settings]);
+        var hasInstructions = settings.Any(setting => setting.StartsWith("instructions=", StringComparison.Ordinal));
+        await Agents.Define(name, hasInstructions ? settings : [$"instructions=You are {name}.", .. settings]);
         started.Add(name);
         return await Community.StartAgentAsync(name);
     }

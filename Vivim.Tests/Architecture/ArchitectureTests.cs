@@ -128,7 +128,7 @@ public sealed class ArchitectureTests
     /// <summary>A call that took another way would escape the emergency stop and the audit.</summary>
     [Theory]
     [InlineData("Vivim.Agents.Ai.Providers.ProviderClient..ctor", "ModelGate")]
-    [InlineData("Vivim.Agents.Ai.Providers.ProviderNetwork.To", "ModelGate")]
+    [InlineData("Vivim.Agents.Ai.Providers.ProviderNetwork.To", "ModelGate ServerWatch")]
     [InlineData("Vivim.Agents.Ai.Calls.ModelGate.Admit", "AiBatches Attempt")]
     [InlineData("Vivim.Agents.Ai.Calls.ModelGate.AdmitPoll", "AiBatches")]
     [InlineData("Vivim.Agents.Ai.Calls.AiCalls.Run", "BudgetedChatClient OpenAiRoutes")]
@@ -144,8 +144,10 @@ public sealed class ArchitectureTests
         var mcp = Written("Vivim.Gateway").Values.Where(t => t.FullName.StartsWith("Vivim.Gateway.Mcp.", StringComparison.Ordinal));
         var users = Written("Vivim.Agents").Values.Concat(mcp).Where(t => UsesOf(t, connections).Any());
 
-        // The webhook reaches only the URL of the settings, and no model.
-        Assert.Equal(["IncidentWebhook", "ModelGate", "ProviderClient", "ProviderNetwork"], users.Select(type => type.Name).Order());
+        // The webhook reaches only the URL of the settings, and no model. Tool servers are reached through ProviderNetwork.
+        Assert.Equal(
+            ["IncidentWebhook", "ModelGate", "ProviderClient", "ProviderNetwork", "ServerSession", "ServerWatch"],
+            users.Select(type => type.Name).Order());
     }
 
     [Fact]

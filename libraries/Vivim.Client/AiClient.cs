@@ -30,6 +30,36 @@ public sealed class AiClient
     public Task<V1.ToolRun> RunToolAsync(V1.RunToolRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => ai.RunToolAsync(request, o), cancellationToken);
 
+    /// <summary>Adds an MCP server, or replaces its secret and its settings.</summary>
+    public Task<V1.ToolServer> AddToolServerAsync(
+        V1.AddToolServerRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => ai.AddToolServerAsync(request, o), cancellationToken);
+
+    /// <summary>Lists the tool servers as the node has last seen them.</summary>
+    public Task<V1.ListToolServersResponse> ListToolServersAsync(
+        V1.ListToolServersRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => ai.ListToolServersAsync(request, o), cancellationToken);
+
+    /// <summary>Asks a server for its tools.</summary>
+    public Task<V1.ToolServer> GetToolServerAsync(
+        V1.GetToolServerRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => ai.GetToolServerAsync(request, o), cancellationToken);
+
+    /// <summary>Deletes a server with its secret and its approvals.</summary>
+    public Task<V1.RemoveToolServerResponse> RemoveToolServerAsync(
+        V1.RemoveToolServerRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => ai.RemoveToolServerAsync(request, o), cancellationToken);
+
+    /// <summary>Approves a server's tool.</summary>
+    public Task<V1.ServerTool> ApproveServerToolAsync(
+        V1.ApproveServerToolRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => ai.ApproveServerToolAsync(request, o), cancellationToken);
+
+    /// <summary>Takes a tool's approval back.</summary>
+    public Task<V1.WithdrawServerToolResponse> WithdrawServerToolAsync(
+        V1.WithdrawServerToolRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => ai.WithdrawServerToolAsync(request, o), cancellationToken);
+
     /// <summary>Keeps a note.</summary>
     public Task<V1.Note> RememberAsync(V1.RememberRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => ai.RememberAsync(request, o), cancellationToken);

@@ -14,8 +14,8 @@ internal static class RepeatRules
         "ActorHierarchy", "AuditAgents", "CheckMoveIn", "CompleteDid", "CompleteId", "ExchangeState", "Leader", "MakeLinkCard",
         "Ping", "ProveLeaf", "Recall", "RegionStats", "ResolveConflicts", "ResolveDid", "ResolveDomain", "Simulate", "Status",
 
-        "AddPin", "AddResident", "AddTakedown", "Admit", "AnswerContact", "AppendAndRead", "AppendEntries", "AppendEntry",
-        "ApplyChanges", "CompleteUpload", "DefineAgent",
+        "AddPin", "AddResident", "AddTakedown", "AddToolServer", "Admit", "AnswerContact", "AppendAndRead", "AppendEntries",
+        "AppendEntry", "ApplyChanges", "CompleteUpload", "DefineAgent",
         "Exchange", "MergeCrdt", "MoveIn", "Publish", "PublishKeyPackage", "RestoreEntries", "RevokeGrant", "SetChatBudget",
         "SetLimits", "SetPreference", "StopAgent", "StopAllAgents", "StopChatAnswer", "Submit", "SubmitReport",
         "SubmitTask",

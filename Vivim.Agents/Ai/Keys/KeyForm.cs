@@ -69,6 +69,16 @@ internal static class KeyForm
             $"a secret has at most {MaxSecretLength} printable ASCII characters, and no space");
     }
 
+    /// <summary>Refuses an address that is plainly private, or lacks TLS. A name is checked when it is dialled.</summary>
+    public static void RequirePermitted(Uri address, bool allowsPrivateAddress)
+    {
+        var isPrivate = address.IsLoopback
+            || (System.Net.IPAddress.TryParse(address.DnsSafeHost, out var ip) && !PublicNetwork.Contains(ip));
+        if (allowsPrivateAddress || (address.Scheme == "https" && !isPrivate)) return;
+        throw ErrorReason.ProviderAddressForbidden.Because(
+            $"{address} is private or lacks TLS: {ErrorReason.ProviderAddressForbidden.Remedy}");
+    }
+
     private static string Address(V1.ApiKey key)
     {
         var provider = Provider.Find(key.Provider)
@@ -77,11 +87,7 @@ internal static class KeyForm
         if (text.Length > MaxAddressLength || !HostName.TryParseUrl(text, out var address)
             || address is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
             throw ErrorReason.InvalidArgument.Because("give the server's base address, such as https://host/v1, without user or query");
-        var isPrivate = address.IsLoopback
-            || (System.Net.IPAddress.TryParse(address.DnsSafeHost, out var ip) && !PublicNetwork.Contains(ip));
-        return key.AllowsPrivateAddress || (address.Scheme == "https" && !isPrivate)
-            ? address.AbsoluteUri.TrimEnd('/')
-            : throw ErrorReason.ProviderAddressForbidden.Because(
-                $"{address} is private or lacks TLS: {ErrorReason.ProviderAddressForbidden.Remedy}");
+        RequirePermitted(address, key.AllowsPrivateAddress);
+        return address.AbsoluteUri.TrimEnd('/');
     }
 }

@@ -6,8 +6,9 @@ using Vivim.Protocol.Errors;
 namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>
-/// The connections to providers. An address is checked when it is dialled, so a name cannot resolve to a private address later.
-/// The node follows no redirect, which would lead past that check. It uses only the proxy that its operator has set.
+/// The connections to providers and tool servers. An address is checked when it is dialled, so a name cannot resolve to a
+/// private address later. The node follows no redirect, which would lead past that check.
+/// It uses only the proxy that its operator has set.
 /// </summary>
 internal sealed class ProviderNetwork(ProviderProxy? proxy) : IDisposable
 {

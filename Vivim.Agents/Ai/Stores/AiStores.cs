@@ -18,6 +18,8 @@ internal sealed class AiStores(TableStore store)
 
     public ItemTable Items { get; } = new(store.Writer);
 
+    public ToolServerTable ToolServers { get; } = new(store.Writer);
+
     /// <summary>Runs every use of the tables.</summary>
     public Task<T> Run<T>(Func<T> work, CancellationToken cancellation) => store.Run(work, cancellation);
 

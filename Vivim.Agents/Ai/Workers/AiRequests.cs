@@ -1,7 +1,7 @@
 using Vivim.Agents.Ai.Context;
 using Vivim.Agents.Ai.Keys;
 using Vivim.Agents.Ai.Settings;
-using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Agents.Forms.V1;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
@@ -24,10 +24,10 @@ public sealed class AiRequests
     private readonly AiSettings settings;
     private readonly AiJobs jobs;
     private readonly NoteRecall notes;
-    private readonly Toolbox tools;
+    private readonly ToolShelf tools;
     private readonly TimeProvider clock;
 
-    internal AiRequests(AiSettings settings, AiJobs jobs, NoteRecall notes, Toolbox tools, TimeProvider clock) =>
+    internal AiRequests(AiSettings settings, AiJobs jobs, NoteRecall notes, ToolShelf tools, TimeProvider clock) =>
         (this.settings, this.jobs, this.notes, this.tools, this.clock) = (settings, jobs, notes, tools, clock);
 
     /// <summary>Lets the assistant answer a question.</summary>
@@ -45,11 +45,12 @@ public sealed class AiRequests
     }
 
     /// <summary>Runs a tool for an operator, who may run every tool.</summary>
-    public Task<V1.ToolRun> RunTool(V1.RunToolRequest request, AiCaller caller, CancellationToken cancellation)
+    public async Task<V1.ToolRun> RunTool(V1.RunToolRequest request, AiCaller caller, CancellationToken cancellation)
     {
         RequireName(request.Id, "an id");
-        var job = new ToolJob { Request = request, Granted = { tools.Require(request.Tool).Name }, Caller = caller.Name };
-        return jobs.Run(ToolWorker.JobOf(job, tools), V1.ToolRun.Parser, cancellation);
+        var toolbox = await tools.Require([request.Tool], cancellation);
+        var job = new ToolJob { Request = request, Granted = { request.Tool }, Caller = caller.Name };
+        return await jobs.Run(ToolWorker.JobOf(job, toolbox), V1.ToolRun.Parser, cancellation);
     }
 
     /// <summary>Keeps a note, and returns once it is durable.</summary>

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Agents.Forms.V1;
 using Vivim.Extensions;
 using Vivim.Protocol.Errors;
@@ -59,7 +60,7 @@ internal abstract class AiWorker<TRequest>(AiWorkerContext context, MessageParse
 }
 
 /// <summary>Runs one tool call. Only idempotent tools are retried.</summary>
-internal sealed class ToolWorker(AiWorkerContext context, Toolbox tools, IAssistant assistant)
+internal sealed class ToolWorker(AiWorkerContext context, ToolShelf tools, Assistant assistant)
     : AiWorker<ToolJob>(context, ToolJob.Parser)
 {
     private const string Once = "run-once", Repeatable = "run";
@@ -71,10 +72,19 @@ internal sealed class ToolWorker(AiWorkerContext context, Toolbox tools, IAssist
 
     protected override async Task<IMessage> Answer(ToolJob request, string key, CancellationToken cancellation)
     {
-        var result = await tools.Run(request, key, cancellation, request.IsByModel ? RequireNoStop : null);
-        return new V1.ToolRun { Tool = request.Request.Tool, Result = result };
-
-        Task RequireNoStop() => assistant.RequireNoStop(cancellation);
+        var toolbox = await tools.Require([request.Request.Tool], cancellation);
+        try
+        {
+            var result = request.IsByModel
+                ? await assistant.RunTool(toolbox, request, key, cancellation)
+                : await toolbox.Run(request, key, cancellation);
+            return new V1.ToolRun { Tool = request.Request.Tool, Result = result };
+        }
+        catch (NothingDoneException e)
+        {
+            // The caller waits, and must learn the cause.
+            throw ErrorReason.ToolFailed.Because(e.Message);
+        }
     }
 }
 

@@ -2,9 +2,11 @@ using Microsoft.Extensions.AI;
 using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Ai.Context;
 using Vivim.Agents.Ai.Keys;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Forms.V1;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Ai.Workers;
@@ -18,6 +20,9 @@ internal sealed class Assistant(ModelAccess models, ModelGate gate, NoteRecall m
     private const string Chat = "chat";
     private const string ChatKey = Allocations.Prefix + Chat;
     private const int MaxNotes = 20;
+
+    /// <summary>Stands for every assistant where only the stop matters.</summary>
+    private static readonly CallOrder AnyOrder = new("", "", CallPurpose.Chat);
 
     private readonly ILiveJob<RecallJob, RecallResponse> recall = workers.Define<RecallJob, RecallResponse>(
         AiWorkerType.Memory, "recall", (job, _, cancellation) => Recall(memory, job, cancellation));
@@ -34,7 +39,22 @@ internal sealed class Assistant(ModelAccess models, ModelGate gate, NoteRecall m
 
     public Task<long> ReadSpent(CancellationToken cancellation) => models.Budgets.ReadSpent(ChatKey, cancellation);
 
-    public Task RequireNoStop(CancellationToken cancellation) => gate.RequireOpen(new("", "", CallPurpose.Chat), cancellation);
+    public Task RequireNoStop(CancellationToken cancellation) => gate.RequireOpen(AnyOrder, cancellation);
+
+    /// <summary>Runs a tool that a model wants. The emergency stop holds it back, and cancels it.</summary>
+    /// <inheritdoc cref="Toolbox.Run"/>
+    public async Task<string> RunTool(Toolbox tools, ToolJob job, string key, CancellationToken cancellation)
+    {
+        using var stop = gate.CancelOnStop(AnyOrder, cancellation);
+        try
+        {
+            return await tools.Run(job, key, stop.Token, () => RequireNoStop(stop.Token));
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        {
+            throw ErrorReason.AgentsStopped.Because("the emergency stop has cancelled the call");
+        }
+    }
 
     public async Task<string> FindModel(PersonOrder order, CancellationToken cancellation) =>
         (await models.Calls.Routes(Convert(order), _ => true, "", cancellation))[0].Model;

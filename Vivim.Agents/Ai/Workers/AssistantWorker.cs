@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Microsoft.Extensions.AI;
 using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.ToolServers;
 using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Forms.V1;
 using Vivim.Extensions;
@@ -16,7 +17,7 @@ namespace Vivim.Agents.Ai.Workers;
 /// a crash an operator decides whether to repeat it. People's questions are live jobs, since their threads are stored.
 /// </summary>
 internal sealed class AssistantWorker(
-    AiWorkerContext context, Assistant assistant, AiJobs jobs, ModelAccess models, Toolbox tools)
+    AiWorkerContext context, Assistant assistant, AiJobs jobs, ModelAccess models, ToolShelf tools)
     : AiWorker<AskJob>(context, AskJob.Parser)
 {
     private const string Ask = "ask";
@@ -33,19 +34,20 @@ internal sealed class AssistantWorker(
     {
         var request = job.Request;
         var response = new V1.AskResponse();
+        var toolbox = await tools.Require(request.Tools, cancellation);
         var order = await models.Allocations.OrderOf(AiSettings.Assistant, request.Model, job.Caller, cancellation);
         var messages = request.History.Append(request.Question)
             .Select((text, index) => new ChatMessage(index % 2 == 0 ? ChatRole.User : ChatRole.Assistant, text));
         var options = new ChatOptions
         {
             MaxOutputTokens = request.MaxOutputTokens == 0 ? null : models.Calls.OutputLimit(request.MaxOutputTokens),
-            Tools = [.. request.Tools.Distinct().Select(tools.Declare)],
+            Tools = [.. request.Tools.Distinct().Select(toolbox.Declare)],
         };
         var question = new Question(Instructions, [.. messages], options)
         {
             MaxInputTokens = request.MaxInputTokens,
             NotesOwner = job.Owner,
-            Tools = new GrantedTools(jobs, tools, job, response.ToolRuns),
+            Tools = new GrantedTools(jobs, toolbox, job, response.ToolRuns),
             OnRound = round => AddRound(response, round),
         };
         response.Answer = (await assistant.Answer(order with { Agent = request.Agent }, question, cancellation)).Text;

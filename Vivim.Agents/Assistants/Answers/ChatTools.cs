@@ -12,7 +12,7 @@ using Vivim.Social.Feeds;
 
 namespace Vivim.Agents.Assistants.Answers;
 
-/// <summary>The tools of an assistant: reads, acts and components. The node runs only the reads. Thread-safe.</summary>
+/// <summary>The tools of an assistant: reads, acts and components. The node runs only the reads, some at tool servers. Thread-safe.</summary>
 internal sealed class ChatTools
 {
     /// <summary>The longest arguments, in bytes.</summary>
@@ -22,27 +22,34 @@ internal sealed class ChatTools
     private const string Origin = "chat";
 
     private readonly IAssistantTools social;
+    private readonly IAssistantServerTools served;
     private readonly ChatToolOptions options;
-    private readonly List<ToolDeclaration> all;
+    private readonly List<ToolDeclaration> own;
     private readonly ILiveJob<ReadJob, ChatToolCall> readings;
 
-    public ChatTools(IAssistantTools social, ChatToolOptions options, IAiWorkers workers)
+    public ChatTools(IAssistantTools social, IAssistantServerTools served, ChatToolOptions options, IAiWorkers workers)
     {
         this.social = social;
+        this.served = served;
         this.options = options;
         readings = workers.Define<ReadJob, ChatToolCall>(AiWorkerType.ToolExec, "read", (job, _, token) => Read(job, token));
-        all = [.. social.Acts, .. LoadComponents(), .. social.Reading];
+        own = [.. social.Acts, .. LoadComponents(), .. social.Reading];
     }
 
     /// <summary>What the model is offered.</summary>
-    public IReadOnlyList<ToolDeclaration> Offered => options.Enabled ? all : [];
+    public IReadOnlyList<ToolDeclaration> Offered => options.Enabled ? All : [];
+
+    private List<ToolDeclaration> All =>
+        [.. own, .. served.Granted.Select(tool => new ToolDeclaration(tool.Name, tool.Description, tool.Arguments, tool.Effect))];
 
     public List<AITool> Declare() =>
         [.. Offered.Select(tool => AIFunctionFactory.CreateDeclaration(tool.Name, tool.Description, tool.Arguments))];
 
-    /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
-    public void Validate(string tool, string arguments) =>
-        social.Validate(all.Single(one => one.Name == tool), arguments, MaxArgumentBytes);
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT or TOOL_FORBIDDEN.</exception>
+    public void Validate(string tool, string arguments) => social.Validate(
+        All.Find(one => one.Name == tool) ?? throw ErrorReason.ToolForbidden.Because($"the operator has withdrawn the tool {tool}"),
+        arguments,
+        MaxArgumentBytes);
 
     /// <summary>Checks a model's call. The model is told of a failure.</summary>
     public ChatToolCall Begin(ModelToolCall wanted)
@@ -93,7 +100,9 @@ internal sealed class ChatTools
     private async Task<ChatToolCall> Read(ReadJob job, CancellationToken cancellation)
     {
         var reader = new Reader(Did.Parse(job.Owner), Origin) { SeesFriendRequests = true };
-        var json = await social.Read(reader, job.Call.Name, job.Arguments, cancellation);
+        var json = social.Reading.Any(tool => tool.Name == job.Call.Name)
+            ? await social.Read(reader, job.Call.Name, job.Arguments, cancellation)
+            : await served.Run(job.Call.Name, job.Arguments, cancellation);
         return new ChatToolCall(job.Call) { State = ChatToolState.Done, Result = json };
     }
 
@@ -121,6 +130,6 @@ internal sealed class ChatTools
     {
         null => ChatToolKind.Unspecified,
         { Effect: not ToolEffect.None } => ChatToolKind.Act,
-        _ => social.Reading.Contains(tool) ? ChatToolKind.Read : ChatToolKind.Component,
+        _ => social.Reading.Contains(tool) || !own.Contains(tool) ? ChatToolKind.Read : ChatToolKind.Component,
     };
 }

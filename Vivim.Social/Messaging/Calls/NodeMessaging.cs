@@ -254,6 +254,14 @@ public sealed class NodeMessaging : IMessaging
         return mailboxes.ReadEntries(reader, request, cancellation);
     }
 
+    /// <summary>Reads one page for a reader that keeps no copy of the log, and so need not learn that it has gone back.</summary>
+    /// <param name="after">A sequence, which need not be an entry's.</param>
+    internal async Task<ReadEntriesResponse> ReadEntriesAfter(Reader reader, string circle, ulong after, CancellationToken cancellation)
+    {
+        var last = await context.Store.Read(sql => EntryTable.FindLast(sql, circle, after), cancellation);
+        return await ReadEntries(reader, new ReadEntriesRequest { Circle = circle, After = last, WithHealing = true }, cancellation);
+    }
+
     /// <summary>Finds a public circle here or at a connected operator.</summary>
     public async Task<PublicCircle> GetPublicCircle(GetPublicCircleRequest request, CancellationToken cancellation) =>
         await operators.FindPublicCircle(ValidateId(request.Circle), cancellation)

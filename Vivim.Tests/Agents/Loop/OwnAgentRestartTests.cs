@@ -1,8 +1,10 @@
 using System.Net;
+using System.Text;
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Backups;
+using Vivim.Tests.Agents.Ai.ToolServers;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 
@@ -82,6 +84,25 @@ public sealed class OwnAgentRestartTests : IAsyncLifetime
         Assert.Matches("cannot post before the chain has its name", Assert.Single(late.Warnings));
         await Agents.Decide("desk", "Anything new?");
         Assert.Equal(4, (await Agents.AwaitDecisions("desk", 4)).Count);
+    }
+
+    [Fact]
+    public async Task A_restore_brings_back_a_tool_server_with_its_sealed_secret_and_its_approvals()
+    {
+        await using var server = await FakeToolServer.StartAsync();
+        var cli = new CliProcess(files) { Environment = new Dictionary<string, string> { ["TOKEN"] = FakeToolServer.Token } };
+        await cli.RunAsync(node, $"ai servers add words {server.Address} --allow-private-address --from-env TOKEN");
+        await cli.RunAsync(node, "ai servers approve words look-up --effect none");
+        await cli.RunAsync(node, "keys reseal");
+
+        await cli.RunAsync(node, "backup create");
+        await Restart(Restore);
+
+        var run = await node.Client.Ai(key).RunToolAsync(new() { Tool = "words__look_up", Arguments = """{"word":"heron"}""" });
+        Assert.Equal("""{"text":"found heron"}""", run.Result);
+        var token = Encoding.ASCII.GetBytes(FakeToolServer.Token);
+        Assert.All(
+            Directory.GetFiles(files.PathOf("lost"), "ai.db*"), file => Assert.Equal(-1, File.ReadAllBytes(file).AsSpan().IndexOf(token)));
     }
 
     private async Task Restart(Action meanwhile)

@@ -127,6 +127,7 @@ internal sealed class ExpectedRights
             Agents: DefineAgent RemoveAgent StartAgent StopAgent ReadDecisionLog
             Agents: AssignTask GetAssignment AuditAgents ListLogSegments ReadLogSegment
             Ai: Ask ListModels ListProviders RunTool SubmitBatch GetBatch
+            Ai: AddToolServer ListToolServers GetToolServer RemoveToolServer ApproveServerTool WithdrawServerTool
             Chat: SetChatBudget
             Cluster: Leave Down DownUnreachable ForgetNode
             Keys: CreateApiKey RotateApiKey RevokeApiKey SetLimits UnlockApiKey Reseal ListAiCalls SettleAiCall

@@ -25,7 +25,7 @@ install_for() {
       ;;
     mcp)
       install_web
-      prepare "install MCP's clients, Inspector and conformance runner" 10 \
+      prepare "install MCP's clients, Inspector, server and conformance runner" 10 \
         run_web_tool tools/build/npm-install.sh Vivim.Tests/scripts/interop/mcp
       ;;
     messages) install_client_library ;;

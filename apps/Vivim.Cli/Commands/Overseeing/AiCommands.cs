@@ -19,7 +19,8 @@ internal static class AiCommands
 
     public static Command Build(CommandRunner vivim) => new("ai", "Ask the assistant, run tools, and keep notes for it")
     {
-        Ask(vivim), Models(vivim), Providers(vivim), Tool(vivim), Remember(vivim), Recall(vivim), Forget(vivim),
+        Ask(vivim), Models(vivim), Providers(vivim), Tool(vivim), ToolServerCommands.Build(vivim),
+        Remember(vivim), Recall(vivim), Forget(vivim),
         new Command("batch", "Have many prompts answered within a day, at a lower price")
         {
             Submit(vivim), Batch(vivim, "show"), Batch(vivim, "cancel"),

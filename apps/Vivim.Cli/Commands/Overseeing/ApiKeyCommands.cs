@@ -1,8 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol;
-using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Overseeing;
@@ -11,12 +9,6 @@ namespace Vivim.Cli.Commands.Overseeing;
 internal static class ApiKeyCommands
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "The key's name" };
-
-    private static readonly Option<string?> FromEnvironment =
-        new("--from-env") { Description = "The environment variable that holds the provider's secret", HelpName = "VARIABLE" };
-
-    private static readonly Option<string?> FromFile =
-        new("--from-file") { Description = "The file that holds the provider's secret, readable only by you", HelpName = "FILE" };
 
     private static readonly Option<V1.Allowance[]> Limits = new("--budget", "--limit")
     {
@@ -66,7 +58,8 @@ internal static class ApiKeyCommands
         var workers = new Option<string[]>("--worker-type") { Description = "Permit only these worker types, and no virtual key's holder" };
         var command = new Command("add", "Add a provider's key")
         {
-            provider, name, FromEnvironment, FromFile, Limits, Models, Tools, workers, Expiry, Unpriced, address, isPrivate,
+            provider, name, SecretOptions.FromEnvironment, SecretOptions.FromFile,
+            Limits, Models, Tools, workers, Expiry, Unpriced, address, isPrivate,
         };
         return Change(vivim, command, (keys, given, token) =>
         {
@@ -74,7 +67,7 @@ internal static class ApiKeyCommands
             (key.Provider, key.Address) = (given.GetRequiredValue(provider), given.GetValue(address) ?? "");
             key.AllowsPrivateAddress = given.GetValue(isPrivate);
             key.Permissions.WorkerTypes.Add(given.GetValue(workers) ?? []);
-            return keys.CreateApiKeyAsync(new() { Key = key, Secret = SecretOf(given) }, token);
+            return keys.CreateApiKeyAsync(new() { Key = key, Secret = SecretOptions.Read(given) }, token);
         });
     }
 
@@ -107,11 +100,15 @@ internal static class ApiKeyCommands
     private static Command Rotate(CommandRunner vivim)
     {
         var overlap = AiAmounts.Duration("--overlap", "How long the former secret still works; by default not at all");
-        return Change(vivim, new("rotate", "Replace a key's secret") { Name, FromEnvironment, FromFile, overlap }, (keys, given, token) =>
+        var command = new Command("rotate", "Replace a key's secret")
+        {
+            Name, SecretOptions.FromEnvironment, SecretOptions.FromFile, overlap,
+        };
+        return Change(vivim, command, (keys, given, token) =>
         {
             var overlapMs = (ulong)(given.GetValue(overlap)?.TotalMilliseconds ?? 0);
             return keys.RotateApiKeyAsync(
-                new() { Name = given.GetRequiredValue(Name), Secret = SecretOf(given), OverlapMs = overlapMs }, token);
+                new() { Name = given.GetRequiredValue(Name), Secret = SecretOptions.Read(given), OverlapMs = overlapMs }, token);
         });
     }
 
@@ -154,23 +151,4 @@ internal static class ApiKeyCommands
             AllowsUnpricedModels = given.GetValue(Unpriced),
         },
     };
-
-    /// <summary>No option takes the secret itself, since other users can read a command line. No message quotes a mistaken one.</summary>
-    private static string SecretOf(ParseResult given) =>
-        given.GetValue(FromFile) is { } file ? PastedText.Trim(RegularFile.ReadSecret(file))
-        : given.GetValue(FromEnvironment) is not { } variable ? ""
-        : PastedText.Trim(ReadVariable(variable)) is { Length: > 0 } secret ? secret
-        : throw new CommandFailedException("SECRET_NOT_FOUND", "that environment variable is empty: give its name, and export it");
-
-    private static string ReadVariable(string name)
-    {
-        try
-        {
-            return EnvironmentText.Read(name) ?? "";
-        }
-        catch (FormatException e)
-        {
-            throw new CommandFailedException("MALFORMED", e.Message, e);
-        }
-    }
 }

@@ -12,7 +12,7 @@ internal static class DefinitionCommands
         ("instructions", "TEXT", "What the model is told"),
         ("tools", "LIST", "The tools that it may call, separated by commas"),
         ("level", "LEVEL", "manual, advisory, assisted, autonomous or fully-autonomous"),
-        ("wakes-on", "LIST", "The events that wake it, such as mention,reply,follow"),
+        ("wakes-on", "LIST", "The events that wake it, such as 'mention,message,tag:help,every 1h'"),
         ("interval", "TIME", "Without events, the pause before it follows its instructions again"),
         ("display-name", "TEXT", "The name in its profile, before the AI mark"),
         ("about", "TEXT", "The description in its profile"),

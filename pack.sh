@@ -13,25 +13,23 @@ END
 
 read_property() { dotnet msbuild apps/Vivim.Cli "-getProperty:$1"; }
 
-# A tool runs on any machine, so it is not precompiled.
 pack_tool() {
-  local portable=("${options[@]}" -p:ReadyToRun=false -p:UseAppHost=false)
   echo "packing the tool" >&2
   # The package takes everything in its PublishDir.
-  dotnet publish Vivim.Gateway "${portable[@]}" -o "$work/tool/node"
-  dotnet pack apps/Vivim.Cli "${portable[@]}" -p:VivimTool=true -p:PublishDir="$work/tool/" -o "$work/packages"
+  dotnet publish Vivim.Gateway "${options[@]}" "${portable[@]}" -o "$work/tool/node"
+  dotnet pack apps/Vivim.Cli "${options[@]}" "${portable[@]}" -p:VivimTool=true -p:PublishDir="$work/tool/" -o "$work/packages"
 }
 
-# The tool's build has compiled all but the last two.
+# Each library becomes a package, and so do the node's projects, which Vivim.Testing runs. One solution packs them at once.
 pack_libraries() {
-  local project
-  for project in Vivim.{Protocol,Actors,Transport,Chain,Social,Agents,Gateway} \
-    libraries/Vivim.{Client,Sqlite,Mls,Sync,Devices,Ledger,Storage,Extensions}; do
-    dotnet pack "$project" "${options[@]}" -p:NoBuild=true --no-restore -o "$work/packages"
-  done
-  for project in libraries/Vivim.{Testing,Templates}; do
-    dotnet pack "$project" "${options[@]}" -p:ReadyToRun=false -p:UseAppHost=false -o "$work/packages"
-  done
+  echo "packing the libraries" >&2
+  {
+    echo '<Solution>'
+    printf '<Project Path="%s" />\n' "$PWD"/Vivim.{Protocol,Actors,Transport,Chain,Social,Agents,Gateway}/*.csproj \
+      "$PWD"/libraries/*/*.csproj | sed 's/&/\&amp;/g'
+    echo '</Solution>'
+  } > "$work/libraries.slnx"
+  dotnet pack "$work/libraries.slnx" "${options[@]}" "${portable[@]}" -o "$work/packages"
 }
 
 pack_npm_library() {
@@ -83,6 +81,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 options=(-c Release -v quiet -nologo -nodeReuse:false)
+# A tool or a library runs on any machine, so it is not precompiled.
+portable=(-p:ReadyToRun=false -p:UseAppHost=false)
 if [[ ${2:-} == --* ]]; then
   options+=(--no-build)
 else

@@ -155,7 +155,8 @@ public sealed partial class ExtensionPlan : IExtensionBuilder
     [GeneratedRegex(@"^[a-z][a-z0-9-]{0,31}\z", RegexOptions.None, matchTimeoutMilliseconds: -1)]
     private static partial Regex KebabCase();
 
-    [GeneratedRegex(@"^[a-z][a-z0-9_]{0,63}\z", RegexOptions.None, matchTimeoutMilliseconds: -1)]
+    /// <summary>Two underscores in a row are for the tools of servers.</summary>
+    [GeneratedRegex(@"^(?!.*__)[a-z][a-z0-9_]{0,63}\z", RegexOptions.None, matchTimeoutMilliseconds: -1)]
     private static partial Regex SnakeCase();
 
     private string RequireKebabCase(string name) => KebabCase().IsMatch(name) && name != "defaults"

@@ -29,43 +29,11 @@ internal sealed class ServerSession(V1.ToolServer server, string secret, HttpMes
     private McpClient? client;
 
     /// <summary>Begins the session, and lists the server's tools.</summary>
-    public Task<List<V1.ServerTool>> Open(CancellationToken cancellation) => Refuse(cancellation, async () =>
-    {
-        var http = new HttpClient(new GuardedHandler(server, secret, network, closing.Token))
-        {
-            Timeout = Timeout.InfiniteTimeSpan,
-        };
-        var options = new HttpClientTransportOptions
-        {
-            Endpoint = new Uri(server.Address),
-            TransportMode = HttpTransportMode.StreamableHttp,
-            EnableStandaloneGetStream = false,
-        };
-        transport = new HttpClientTransport(options, http, ownsHttpClient: true);
-        var identity = new Implementation { Name = "vivim", Version = $"{typeof(ServerSession).Assembly.GetName().Version}" };
-        client = await McpClient.CreateAsync(transport, new() { ClientInfo = identity }, cancellationToken: cancellation);
-        return await ListTools(client, cancellation);
-    });
+    public Task<List<V1.ServerTool>> Open(CancellationToken cancellation) => BlameServer(Connect(cancellation), cancellation);
 
     /// <summary>Calls a tool once. A refusal means that the server may have acted.</summary>
     public Task<ServerAnswer> Call(string ownName, JsonElement arguments, CancellationToken cancellation) =>
-        Refuse(cancellation, async () =>
-        {
-            var request = new CallToolRequestParams
-            {
-                Name = ownName,
-                Arguments = arguments.EnumerateObject().ToDictionary(argument => argument.Name, argument => argument.Value),
-            };
-            try
-            {
-                var result = await Invariant.Present(client, "the session is open").CallToolAsync(request, cancellation);
-                return new ServerAnswer(HideSecret(ReadText(result)), IsError: result.IsError == true);
-            }
-            catch (McpProtocolException e)
-            {
-                return new ServerAnswer(HideSecret(e.Message), IsError: true);
-            }
-        });
+        BlameServer(Send(ownName, arguments, cancellation), cancellation);
 
     public async ValueTask DisposeAsync()
     {
@@ -89,6 +57,42 @@ internal sealed class ServerSession(V1.ToolServer server, string secret, HttpMes
         return string.Join('\n', isOnlyStructured ? texts.Prepend($"{result.StructuredContent}") : texts);
     }
 
+    private async Task<List<V1.ServerTool>> Connect(CancellationToken cancellation)
+    {
+        var http = new HttpClient(new GuardedHandler(server, secret, network, closing.Token))
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+        var options = new HttpClientTransportOptions
+        {
+            Endpoint = new Uri(server.Address),
+            TransportMode = HttpTransportMode.StreamableHttp,
+            EnableStandaloneGetStream = false,
+        };
+        transport = new HttpClientTransport(options, http, ownsHttpClient: true);
+        var identity = new Implementation { Name = "vivim", Version = $"{typeof(ServerSession).Assembly.GetName().Version}" };
+        client = await McpClient.CreateAsync(transport, new() { ClientInfo = identity }, cancellationToken: cancellation);
+        return await ListTools(client, cancellation);
+    }
+
+    private async Task<ServerAnswer> Send(string ownName, JsonElement arguments, CancellationToken cancellation)
+    {
+        var request = new CallToolRequestParams
+        {
+            Name = ownName,
+            Arguments = arguments.EnumerateObject().ToDictionary(argument => argument.Name, argument => argument.Value),
+        };
+        try
+        {
+            var result = await Invariant.Present(client, "the session is open").CallToolAsync(request, cancellation);
+            return new ServerAnswer(HideSecret(ReadText(result)), IsError: result.IsError == true);
+        }
+        catch (McpProtocolException e)
+        {
+            return new ServerAnswer(HideSecret(e.Message), IsError: true);
+        }
+    }
+
     private async Task<List<V1.ServerTool>> ListTools(McpClient open, CancellationToken cancellation)
     {
         List<V1.ServerTool> tools = [];
@@ -107,11 +111,11 @@ internal sealed class ServerSession(V1.ToolServer server, string secret, HttpMes
     }
 
     /// <summary>A server can make the library throw nearly anything, so every failure counts as the server's.</summary>
-    private async Task<T> Refuse<T>(CancellationToken cancellation, Func<Task<T>> exchange)
+    private async Task<T> BlameServer<T>(Task<T> exchange, CancellationToken cancellation)
     {
         try
         {
-            return await exchange();
+            return await exchange;
         }
         catch (Exception e)
         {

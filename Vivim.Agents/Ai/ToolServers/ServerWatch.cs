@@ -25,6 +25,14 @@ internal sealed record KnownServer(ToolServerRecord Record, Outage Outage)
     public string Problem { get; init; } = "";
 
     public List<ServerTool> ListTools() => ApprovalCore.Compare(Record.Server.Tools, Shown);
+
+    /// <summary>Takes a changed record. If another node has approved what this one has not seen, the last answer is outdated.</summary>
+    public KnownServer With(ToolServerRecord changed)
+    {
+        var seen = Record.Server.Tools.Concat(Shown ?? []).Select(tool => tool.Hash).ToHashSet();
+        var isCurrent = changed.Server.Tools.All(tool => seen.Contains(tool.Hash));
+        return this with { Record = changed, Shown = isCurrent ? Shown : null, DueAt = default };
+    }
 }
 
 /// <summary>Follows the cluster's stored tool servers, and what each of them shows this node. Thread-safe.</summary>
@@ -124,11 +132,10 @@ internal sealed class ServerWatch(
             servers = records.ToImmutableSortedDictionary(record => record.Server.Name, Carry, StringComparer.Ordinal);
         }
 
-        // The last listing may be older than an approval that was given at another node, so the server is asked at once.
         KnownServer Carry(ToolServerRecord record) => servers.GetValueOrDefault(record.Server.Name) switch
         {
             { } known when known.Record.Equals(record) => known,
-            { } known when AreSame(known.Record, record) => known with { Record = record, DueAt = default },
+            { } known when AreSame(known.Record, record) => known.With(record),
             _ => new KnownServer(record, new Outage($"the tool server {record.Server.Name}", log, clock)),
         };
     }

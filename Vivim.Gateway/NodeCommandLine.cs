@@ -105,7 +105,7 @@ internal sealed class NodeCommandLine
     private Command BuildHealthCheck()
     {
         var command = new Command("healthcheck", "Ends with 0 when the node on this machine is ready, else with 1.");
-        command.SetAction((arguments, _) => RunWithSettings(arguments, settings => HealthCheckCommand.Run(settings.Http)));
+        command.SetAction((arguments, _) => Explain(() => HealthCheckCommand.Run(ReadHttp(GatherSources(arguments)))));
         return command;
     }
 
@@ -137,11 +137,14 @@ internal sealed class NodeCommandLine
         return Task.FromResult(0);
     });
 
-    private async Task<int> RunWithSettings(ParseResult arguments, Func<NodeSettings, Task<int>> run)
+    private Task<int> RunWithSettings(ParseResult arguments, Func<NodeSettings, Task<int>> run) =>
+        Explain(() => run(ReadSettings(GatherSources(arguments))));
+
+    private static async Task<int> Explain(Func<Task<int>> run)
     {
         try
         {
-            return await run(ReadSettings(arguments));
+            return await run();
         }
         catch (SettingsException e)
         {
@@ -155,7 +158,22 @@ internal sealed class NodeCommandLine
         }
     }
 
-    private NodeSettings ReadSettings(ParseResult arguments)
+    /// <summary>It loads no extension, because the folder may hold the next version by now, while the node is still well.</summary>
+    private static HostPort ReadHttp(SettingSources sources)
+    {
+        string[] keys = ["http.host", "http.port", "insecure-bind"];
+        var given = keys.Where(key => sources.Peek(key).Length > 0).ToDictionary(key => key, sources.Peek);
+        var parts = Wing.ListAll().ConvertAll(wing => wing.Part);
+        return NodeSettings.Read(parts, file: null, new Dictionary<string, string>(), given).Http;
+    }
+
+    private NodeSettings ReadSettings(SettingSources sources)
+    {
+        wings = Wing.ListAll(ExtensionFolder.Load(sources.Peek(ExtensionFolder.Key)));
+        return NodeSettings.Read(wings.ConvertAll(wing => wing.Part), sources.File, sources.Environment, sources.Options);
+    }
+
+    private SettingSources GatherSources(ParseResult arguments)
     {
         var given = new Dictionary<string, string>();
         foreach (var (key, option) in overrides)
@@ -167,7 +185,11 @@ internal sealed class NodeCommandLine
             .ToDictionary(variable => $"{variable.Key}", variable => $"{variable.Value}", StringComparer.Ordinal);
         var file = arguments.GetValue(config);
         if (file is not null && !File.Exists(file)) file = HomePath.Expand(file, environment.GetValueOrDefault("HOME"));
-        wings = Wing.ListAll(ExtensionFolder.Load(SettingsReader.Peek(ExtensionFolder.Key, file, environment, given)));
-        return NodeSettings.Read(wings.ConvertAll(wing => wing.Part), file, environment, given);
+        return new SettingSources(file, environment, given);
+    }
+
+    private sealed record SettingSources(string? File, Dictionary<string, string> Environment, Dictionary<string, string> Options)
+    {
+        public string Peek(string key) => SettingsReader.Peek(key, File, Environment, Options);
     }
 }

@@ -15,6 +15,7 @@ public sealed class NodeTables(PartContext node)
 {
     private readonly List<Action> imports = [];
     private readonly List<(TableExport Export, SqlDatabase Database)> sharedTables = [];
+    private readonly HashSet<TableExport?> expected = [];
     private ImportLock? importLock;
 
     /// <summary>Opens declared tables, in the stage Stores. They have their restored rows from the stage Sync on.</summary>
@@ -55,6 +56,12 @@ public sealed class NodeTables(PartContext node)
         return shared;
     }
 
+    /// <summary>
+    /// Says that open tables have had rows, and never lose them all. If a cluster's are empty, a node without their part has
+    /// refilled the database, so this node fetches them from its own backups.
+    /// </summary>
+    public void ExpectRows(PartTables tables) => expected.Add(tables.Export);
+
     /// <summary>Adds a cluster's journal to the backup. A lone node's is a file, which a backup copies whole.</summary>
     public void Include(JournalExport journal)
     {
@@ -73,7 +80,13 @@ public sealed class NodeTables(PartContext node)
         if (node.Pools is not { } pools) return;
         importLock = node.Own(new ImportLock(pools));
         var isLost = sharedTables.Count > 0 && sharedTables.TrueForAll(tables => tables.Database.Read(tables.Export.IsEmpty));
-        if (isLost && !HasExports()) node.Backup.FetchExports?.Invoke();
+        if (isLost && !HasExports()) node.Backup.FetchExports?.Invoke(_ => true);
+        var lost = sharedTables
+            .Where(tables => expected.Contains(tables.Export) && !File.Exists(node.Folder.PathOf(tables.Export.File)))
+            .Where(tables => tables.Database.Read(tables.Export.IsEmpty))
+            .Select(tables => tables.Export.File.Name)
+            .ToList();
+        if (!isLost && lost.Count > 0) node.Backup.FetchExports?.Invoke(lost.Contains);
         if (HasExports()) importLock.Take();
 
         bool HasExports() => sharedTables.Exists(tables => File.Exists(node.Folder.PathOf(tables.Export.File)));

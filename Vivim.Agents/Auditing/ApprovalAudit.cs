@@ -38,6 +38,9 @@ internal sealed class ApprovalAudit(string chainId, ApprovalBaseline? baseline =
             case DecisionLogKind.ModelCall when entry.Agent.Length == 0:
                 if (isStopped) findings.Add($"entry {entry.Sequence}: a model was called for {entry.By} during a stop");
                 break;
+            case DecisionLogKind.ExtensionAct when isStopped:
+                findings.Add($"entry {entry.Sequence}: {entry.By} has acted during a stop");
+                break;
             case DecisionLogKind.ModelCall or DecisionLogKind.Read when isStopped || !running.Contains(entry.Agent):
                 findings.Add($"entry {entry.Sequence}: {entry.Agent} has made a call during a stop");
                 break;

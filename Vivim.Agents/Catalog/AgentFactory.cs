@@ -46,15 +46,21 @@ internal sealed class AgentFactory(
     }
 
     /// <summary>Creates an agent with the tools that the node has now.</summary>
-    public AgentProfile Equip(AgentDefinition definition, AgentBehavior behavior, AgentContext context) =>
-        new(definition, behavior, context, new(() => new Toolbox(CreateTools(definition, context, SharedTools), clock, log)))
-        {
-            Extensions = repertoire.ListNeeded(definition, behavior),
-        };
+    public AgentProfile Equip(AgentDefinition definition, AgentBehavior behavior, AgentContext context)
+    {
+        var extensions = repertoire.ListNeeded(definition, behavior);
+
+        // In this mode, a failure of an extension's factory is not kept.
+        var tools = new Lazy<Toolbox>(
+            () => new Toolbox(CreateTools(definition, context, extensions, SharedTools), clock, log),
+            LazyThreadSafetyMode.PublicationOnly);
+        return new AgentProfile(definition, behavior, context, tools) { Extensions = extensions };
+    }
 
     /// <summary>A program takes the place of no tool with the same name, except a note's, which came later.</summary>
-    private IEnumerable<Tool> CreateTools(AgentDefinition definition, AgentContext context, Toolbox common) => repertoire
-        .CreateTools(context)
+    private IEnumerable<Tool> CreateTools(
+        AgentDefinition definition, AgentContext context, List<string> extensions, Toolbox common) => repertoire
+        .CreateTools(context, extensions)
         .Concat(social.Bind(definition, context))
         .Concat(common.Names.Select(common.Require))
         .Concat(notes.CreateTools(definition.Name))

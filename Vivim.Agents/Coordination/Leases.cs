@@ -52,6 +52,7 @@ internal sealed class Leases(AgentTables tables, AgentRegistry registry)
     {
         foreach (var assignment in tables.Assignments.ListLeased().Where(leased => leased.DeadlineMs <= tables.NowMs))
         {
+            if (registry.MayRunElsewhere(assignment.Agent)) continue;
             assignment.FormerAgents.Add(assignment.Agent);
             if (assignment.FormerAgents.Count >= MaxLeases || !TryLease(assignment))
             {

@@ -73,6 +73,7 @@ internal sealed class Voting(AgentTables tables, AgentRegistry registry)
     {
         foreach (var decision in tables.Decisions.ListOverdue(DecisionState.Voting))
         {
+            if (registry.MayRunElsewhere(decision.Agent)) continue;
             var note = $"the vote has timed out: {VoteCore.Count(chainId, decision)}";
             if (registry.Find(decision.Agent) is { } proposer) new ApprovalGate(tables, proposer).AskPerson(decision, note);
             else decision.MoveTo(DecisionState.Expired, note);

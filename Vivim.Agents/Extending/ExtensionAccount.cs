@@ -3,8 +3,10 @@ using Vivim.Agents.Accounts;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Persistence;
 using Vivim.Agents.Presence;
 using Vivim.Agents.Runtime;
+using Vivim.Agents.SocialTools;
 using Vivim.Extensions;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
@@ -23,21 +25,19 @@ internal sealed class ExtensionAccount : IExtensionAccount
     private readonly AgentRuntime runtime;
     private readonly Toolbox tools;
     private readonly string caller;
-
-    /// <summary>Names its key, beside those of the agents. No agent's name has a colon.</summary>
     private readonly string keyName;
-
     private volatile bool hasKey;
 
     public ExtensionAccount(string extension, AccountServices services)
     {
         runtime = services.Runtime;
         caller = $"the extension {extension}";
-        keyName = $"extension:{extension}";
+        keyName = AgentKeyTable.ExtensionPrefix + extension;
         var definition = services.Defaults with
         {
             Name = keyName,
             Behavior = keyName,
+            Tools = SocialToolNames.All,
             DisplayName = extension,
             About = "An extension of its operator's node runs it.",
         };

@@ -62,8 +62,13 @@ public sealed class ExtensionPart : INodePart
         yield return NodeStage.Stores;
         if (schema is not null && Declaration.Tables is { } tables)
         {
-            view.Attach(schema, node.Tables.Open(tables));
-            schema.WriteNote(node.Folder);
+            var store = node.Tables.Open(tables);
+            view.Attach(schema, store);
+            if (ExtensionSchema.ListNoted(node.Folder).Contains(plan.Name)) node.Tables.ExpectRows(tables);
+
+            // After the import, which needs empty tables.
+            yield return NodeStage.Sync;
+            schema.MarkUsed(store.Writer, node.Folder);
         }
 
         yield return NodeStage.Workers;

@@ -4,6 +4,7 @@ using Vivim.Actors.Stores;
 using Vivim.Protocol;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Schemas;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Agents.Extending;
 
@@ -39,8 +40,13 @@ internal sealed class ExtensionSchema(string extension, IReadOnlyList<Migration>
         return new ExtensionSchema(extension, JsonSerializer.Deserialize<List<Migration>>(json) ?? []);
     }
 
-    public void WriteNote(NodeFolder folder)
+    /// <summary>
+    /// Writes the note, and before it a row that stays. Empty tables are then new or lost, and never ones whose rows the
+    /// extension has deleted, which an import would bring back.
+    /// </summary>
+    public void MarkUsed(SqlDatabase database, NodeFolder folder)
     {
+        database.Execute($"INSERT INTO {Cursors} (name, next) VALUES ('', '') ON CONFLICT DO NOTHING");
         var path = folder.PathOf(Prefix + extension + NoteEnding);
         File.Delete(path);
         DurableFile.Create(path, JsonSerializer.SerializeToUtf8Bytes(migrations), UnixFileMode.UserRead | UnixFileMode.UserWrite);

@@ -31,7 +31,9 @@ public sealed class RemovedExtensionsPart(IReadOnlyList<string> present) : INode
         {
             try
             {
-                node.Tables.Open(ExtensionSchema.ReadNote(node.Folder, name).CreateTables());
+                var tables = ExtensionSchema.ReadNote(node.Folder, name).CreateTables();
+                node.Tables.Open(tables);
+                node.Tables.ExpectRows(tables);
                 log.LogInformation("the extension {Extension} is absent, and its tables are kept", name);
             }
             catch (Exception e) when (e is NewerSchemaException or JsonException)

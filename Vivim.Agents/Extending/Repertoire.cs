@@ -12,6 +12,7 @@ internal sealed class Repertoire
 {
     private readonly Dictionary<string, AgentBehavior> behaviors = [];
     private readonly List<Func<AgentContext, IEnumerable<Tool>>> toolMakers = [];
+    private readonly Dictionary<string, List<Func<AgentContext, IEnumerable<Tool>>>> loadedToolMakers = [];
 
     /// <summary>The extensions that another node may lack.</summary>
     private readonly List<ExtensionPlan> loaded = [];
@@ -20,8 +21,10 @@ internal sealed class Repertoire
 
     public AgentBehavior? Find(string behavior) => behaviors.GetValueOrDefault(behavior);
 
-    /// <summary>Creates all tools, which act as an agent.</summary>
-    public IEnumerable<Tool> CreateTools(AgentContext agent) => toolMakers.SelectMany(create => create(agent));
+    /// <summary>Creates the tools that act as an agent. An extension that it does not need cannot fail it.</summary>
+    /// <param name="needed">From <see cref="ListNeeded"/>.</param>
+    public IEnumerable<Tool> CreateTools(AgentContext agent, IEnumerable<string> needed) =>
+        toolMakers.Concat(needed.SelectMany(name => loadedToolMakers[name])).SelectMany(create => create(agent));
 
     /// <summary>Adds a behavior that works with the node's own tables.</summary>
     public void Add(string name, AgentBehavior behavior, Func<AgentContext, IEnumerable<Tool>> createTools)
@@ -36,14 +39,16 @@ internal sealed class Repertoire
     public void Add(ExtensionPlan plan, IExtensionNode node, IReadOnlyCollection<string> toolNames)
     {
         foreach (var agent in plan.Agents) behaviors.Add(agent.Name, plan.Blame(() => Check(agent.Create(node), toolNames)));
-        foreach (var tools in plan.Tools)
+        var makers = plan.Tools.ConvertAll(Func<AgentContext, IEnumerable<Tool>> (tools) => agent => tools.Create(node, agent));
+        if (plan.IsBuiltIn)
         {
-            // Each agent gets all tools, so a faulty one would otherwise fail every agent.
-            if (!plan.IsBuiltIn) plan.Blame(() => Check(tools, node));
-            toolMakers.Add(agent => tools.Create(node, agent));
+            toolMakers.AddRange(makers);
+            return;
         }
 
-        if (!plan.IsBuiltIn) loaded.Add(plan);
+        foreach (var tools in plan.Tools) plan.Blame(() => Check(tools, node));
+        loadedToolMakers.Add(plan.Name, makers);
+        loaded.Add(plan);
     }
 
     /// <summary>Lists the extensions that a node must have to run an agent.</summary>

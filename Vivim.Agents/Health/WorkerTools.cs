@@ -193,13 +193,16 @@ internal sealed class WorkerTools(ClusterAccess cluster, Trial trial, string by)
     private bool IsLowering(JsonElement arguments)
     {
         var name = arguments.GetText("setting");
-        return cluster.Describe(GetWorker(arguments)) is { } declared
-            && declared.Worker.Management.Tunables.Any(tunable => tunable.Name == name)
+        if (cluster.Describe(GetWorker(arguments)) is not { } declared) return true;
+        return declared.Worker.Management.Tunables.Any(tunable => tunable.Name == name)
             && (ulong)arguments.GetNumber("value") < declared.Config.GetTunable(name);
     }
 
     private string? FindSlowingReason(JsonElement arguments) =>
-        cluster.Describe(GetWorker(arguments))?.Worker.Management.Pause == AgentPermission.WithApproval
-            ? "people or data depend on this worker, and the act would hold it up"
-            : null;
+        cluster.Describe(GetWorker(arguments))?.Worker.Management.Pause switch
+        {
+            null => "this node lacks the worker's extension, so it cannot tell what depends on the worker",
+            AgentPermission.WithApproval => "people or data depend on this worker, and the act would hold it up",
+            _ => null,
+        };
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
@@ -76,11 +77,25 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
 
     private async Task<Observation> Observe(string cursor, CancellationToken cancellation)
     {
-        var seen = await Agent.Behavior.Observe(Agent.Context, cursor, cancellation);
+        var seen = await AskBehavior(cursor, cancellation);
         if (seen.IsMoot is { } isMoot) await Withdraw(isMoot, cancellation);
         return seen.TasksForModel.Count > 0 && await reasoner.FindLackOfModel(Agent, cancellation) is null
             ? seen with { Tasks = [.. seen.Tasks, .. seen.TasksForModel] }
             : seen;
+    }
+
+    /// <summary>A crash would repeat an extension's fault each second, and its agent's report would never name it.</summary>
+    private async Task<Observation> AskBehavior(string cursor, CancellationToken cancellation)
+    {
+        try
+        {
+            return await Agent.Behavior.Observe(Agent.Context, cursor, cancellation);
+        }
+        catch (Exception e) when (Agent.Extensions.Count > 0 && e is not CallRefusedException && !cancellation.IsCancellationRequested)
+        {
+            runtime.Log.LogError(e, "the agent {Agent} has failed to observe", Agent.Name);
+            throw ErrorReason.ToolFailed.Because($"its behavior has thrown {e.GetType().Name}: see the node's log");
+        }
     }
 
     private async Task Withdraw(Func<AgentTask, bool> isMoot, CancellationToken cancellation)

@@ -39,7 +39,7 @@ public sealed class AgentControl : IEmergencyStop
         var stop = await runtime.Store.Read(tables => tables.Agents.ReadStop(), cancellation);
         var list = new ListAgentsResponse { Stop = stop };
         foreach (var agent in runtime.Registry.All) list.Agents.Add(await describer.Describe(agent, cancellation));
-        foreach (var (name, fault) in runtime.Registry.Faults)
+        foreach (var (name, fault) in await ListAbsent(cancellation))
         {
             list.Agents.Add(await describer.DescribeFaulty(name, fault, cancellation));
         }
@@ -51,7 +51,7 @@ public sealed class AgentControl : IEmergencyStop
     public async Task<Agent> Get(string name, CancellationToken cancellation)
     {
         await watch.Refresh(cancellation);
-        return runtime.Registry.Faults.TryGetValue(name, out var fault)
+        return (await ListAbsent(cancellation)).TryGetValue(name, out var fault)
             ? await describer.DescribeFaulty(name, fault, cancellation)
             : await describer.Describe(runtime.Registry.Require(name), cancellation);
     }
@@ -92,7 +92,7 @@ public sealed class AgentControl : IEmergencyStop
         if (runtime.Registry.Find(name) is null) await Get(name, cancellation);
         var order = new PendingStop { Agent = name, By = by, Reason = Shorten(request.Reason) };
         await AwaitCommit(runtime.Store.Write(tables => tables.Agents.Stop(name, by, order.Reason)), order);
-        runtime.Region.Wake(name);
+        if (runtime.Registry.Find(name) is not null) runtime.Region.Wake(name);
         await runtime.Guard.Enforce(name, cancellation);
         return await Get(name, cancellation);
     }
@@ -174,4 +174,18 @@ public sealed class AgentControl : IEmergencyStop
 
     /// <summary>A stop is never refused for the length of its reason.</summary>
     private static string Shorten(string reason) => PrintableText.Of(reason, DecisionCore.MaxTextLength);
+
+    /// <summary>Lists the agents that cannot run on this node, with the causes. An operator can still see and stop them here.</summary>
+    private async Task<IReadOnlyDictionary<string, string>> ListAbsent(CancellationToken cancellation)
+    {
+        var registry = runtime.Registry;
+        if (!registry.LacksExtension()) return registry.Faults;
+        var records = await runtime.Store.Read(tables => tables.Agents.List(), cancellation);
+        var elsewhere = records
+            .Where(record => (record.Running || record.WasStopped) && !AgentDefinition.IsDelegate(record.Name))
+            .Where(record => registry.Find(record.Name) is null)
+            .Select(record => KeyValuePair.Create(
+                record.Name, $"{runtime.NodeName} does not know {record.Name}: ask a node that has its extension"));
+        return registry.Faults.UnionBy(elsewhere, absent => absent.Key).ToDictionary();
+    }
 }

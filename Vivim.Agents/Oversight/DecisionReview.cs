@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
@@ -190,6 +191,12 @@ public sealed class DecisionReview : IDecisionReview
         catch (CallRefusedException e)
         {
             return [new TaskText { Relation = "unreadable", Text = e.Message }];
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            // One extension's fault must not hide the decisions of all agents.
+            runtime.Log.LogError(e, "the agent {Agent} cannot load the texts of decision {Decision}", decision.Agent, decision.Id);
+            return [new TaskText { Relation = "unreadable", Text = "the agent has failed to load them: see the node's log" }];
         }
     }
 

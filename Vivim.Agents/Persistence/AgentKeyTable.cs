@@ -13,6 +13,9 @@ internal sealed record SealedKey(string Name, PublicKey PublicKey, KeySecret See
 /// <summary>The signing keys of the agents and of their log.</summary>
 internal sealed class AgentKeyTable(Sql sql)
 {
+    /// <summary>Begins the name of an extension's key. No agent's name has a colon.</summary>
+    public const string ExtensionPrefix = "extension:";
+
     public const string Schema =
         "CREATE TABLE IF NOT EXISTS agent_key (name TEXT PRIMARY KEY, public_key BYTEA NOT NULL, seed BYTEA NOT NULL);";
 

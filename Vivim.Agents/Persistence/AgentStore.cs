@@ -40,7 +40,7 @@ internal sealed class AgentStore(TableStore store, TimeProvider clock)
     public async Task EraseExpired(CancellationToken cancellation)
     {
         if (!await Read(tables => tables.Private.HasExpired(), cancellation)) return;
-        await Write(tables => tables.Private.DeleteExpired());
+        await Write(tables => tables.Private.DeleteExpired(tables.Transcripts));
         await TryPurge(cancellation);
     }
 

@@ -237,9 +237,13 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
         row => KeyValuePair.Create(row.GetString("agent"), row.GetInt64("waiting")),
         (int)DecisionState.AwaitingApproval, (int)DecisionState.InDoubt).ToDictionary();
 
-    /// <summary>A target can be longer than PostgreSQL's index entries.</summary>
-    private static string HashTarget(Decision decision) =>
-        decision is { Call: null, Target.Length: 0 } ? "" : Hash(decision.Target);
+    /// <summary>A target can be longer than PostgreSQL's index entries. A private one could be guessed from its hash.</summary>
+    private static string HashTarget(Decision decision) => decision switch
+    {
+        { Call: null, Target.Length: 0 } => "",
+        { Task.IsPrivate: true } => Hash(decision.Task.Id),
+        _ => Hash(decision.Target),
+    };
 
     private static string Hash(string target) => Hash256.Of(Encoding.UTF8.GetBytes(target)).ToString();
 

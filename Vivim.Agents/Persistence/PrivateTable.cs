@@ -36,5 +36,11 @@ internal sealed class PrivateTable(Sql sql, long nowMs)
 
     public bool HasExpired() => sql.Number("SELECT count(*) FROM agent_private WHERE expires_ms <= @p0", nowMs) > 0;
 
-    public void DeleteExpired() => sql.Execute("DELETE FROM agent_private WHERE expires_ms <= @p0", nowMs);
+    /// <summary>Also deletes the tasks' transcripts, which quote the same texts, and which a stopped agent never ends.</summary>
+    public void DeleteExpired(TranscriptTable transcripts)
+    {
+        var expired = sql.Query(
+            "DELETE FROM agent_private WHERE expires_ms <= @p0 RETURNING record", row => Decision.Parser.ParseFrom((byte[])row[0]), nowMs);
+        foreach (var decision in expired) transcripts.Delete(decision.Agent, decision.Task.Id);
+    }
 }

@@ -42,7 +42,8 @@ internal static class RestoredAgents
         // they repeat nothing harmful, and the node needs its health agent most now.
         var running = tables.Agents.List().FindAll(agent => agent.Running);
         var exempt = running.Where(agent => agent.IsAutomatic).Select(agent => agent.Name).Intersect(SelfStarting).ToList();
-        if (running.Count > exempt.Count || tables.Log.HasAgentsBeside(exempt)) StopAgents(tables);
+        var hasAccounts = tables.Keys.List().Any(key => key.Name.StartsWith(AgentKeyTable.ExtensionPrefix, StringComparison.Ordinal));
+        if (running.Count > exempt.Count || hasAccounts || tables.Log.HasAgentsBeside(exempt)) StopAgents(tables);
 
         // A grant may have been revoked since.
         while (tables.Grants.ListLive(endsByMs: long.MaxValue) is [_, ..] grants)

@@ -58,8 +58,10 @@ internal sealed class AgentSocialTools(
         try
         {
             var call = await CreateCall(agent, context, tool, json, cancellation) with { Key = key };
+
+            // The profile goes first, so that nothing is done without the AI mark.
+            if (tool.Effect != ToolEffect.None) await profiles.Publish(agent, cancellation);
             if (tool.Name == SocialToolNames.CreatePost) return await Post(agent, tool, call, cancellation);
-            if (tool.Effect != ToolEffect.None) await call.Account.EnsureRegistered(cancellation);
             return (await tool.Run(call, cancellation)).GetRawText();
         }
         catch (CallRefusedException e) when (!DurableSender.MayStillCommit(e))
@@ -68,10 +70,8 @@ internal sealed class AgentSocialTools(
         }
     }
 
-    /// <summary>The profile goes first, so that no post appears without the AI mark.</summary>
     private async Task<string> Post(AgentDefinition agent, SocialTool tool, SocialCall call, CancellationToken cancellation)
     {
-        await profiles.Publish(agent, cancellation);
         await exchanges.Admit(agent, call, cancellation);
         try
         {

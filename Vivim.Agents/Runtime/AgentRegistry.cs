@@ -27,6 +27,12 @@ internal sealed class AgentRegistry(IReadOnlyList<AgentProfile> agents)
     /// <summary>Returns the latest reputation of an agent's account.</summary>
     public Func<Did, long> GetScore { get; init; } = static _ => 0;
 
+    /// <summary>Tells whether another member has an extension that this node lacks.</summary>
+    public Func<bool> LacksExtension { get; init; } = static () => false;
+
+    /// <summary>Whether an agent that this node does not know may run on another.</summary>
+    public bool MayRunElsewhere(string name) => Find(name) is null && LacksExtension();
+
     public AgentProfile? Find(string name) => byName.GetValueOrDefault(name);
 
     /// <exception cref="CallRefusedException">AGENT_UNKNOWN.</exception>

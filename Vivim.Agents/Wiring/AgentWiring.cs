@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors;
 using Vivim.Actors.Messaging;
@@ -58,7 +59,7 @@ internal sealed class AgentWiring
         this.chain = chain;
         this.ai = ai;
         duties = new Duties(node);
-        Runtime = CreateRuntime(store, new AgentRegistry([]) { GetScore = scores.GetLatest });
+        Runtime = CreateRuntime(store, new AgentRegistry([]) { GetScore = scores.GetLatest, LacksExtension = LacksExtension });
         SocialTools = new SocialToolRegistry(
             chain, social.Reader, social.Files, social.Cards, social.Messenger, social.FriendRequests, store);
         profiles = new ProfilePublisher(chain, social.Files, social.Messaging, store, Runtime.Keys, node.Clock, node.Stopping);
@@ -118,6 +119,12 @@ internal sealed class AgentWiring
         node.Loggers.CreateLogger<AgentRuntime>(),
         node.Stopping);
 
+    private bool LacksExtension()
+    {
+        var cluster = Cluster.Get(node.System);
+        return cluster.State.Members.SelectMany(member => member.Roles).Except(cluster.SelfRoles).Any(NodeRoles.IsExtension);
+    }
+
     /// <summary>It waits for the end of an upgrade, because any node may host the agent, and must know its restrictions.</summary>
     private Task Autostart(CancellationToken cancellation) => MemberVersions.AreMixed(node.System)
         ? Task.CompletedTask
@@ -125,13 +132,13 @@ internal sealed class AgentWiring
 
     private void StartDuties(LogAnchorer anchorer)
     {
-        duties.StartOnLeader("agent-autostart", AutostartInterval, Autostart);
+        duties.StartForKnownAgents("agent-autostart", AutostartInterval, Autostart);
         duties.StartOnEveryNode("agent-stops", SweepInterval, _ => Runtime.Guard.StorePending());
         duties.StartOnEveryNode("agent-monitor", SweepInterval, new OversightMonitor(Runtime, node.Meter).Refresh);
-        duties.StartOnLeader("agent-coordinator", SweepInterval, new AgentCoordinator(Runtime).Sweep);
+        duties.StartForKnownAgents("agent-coordinator", SweepInterval, new AgentCoordinator(Runtime).Sweep);
         duties.StartOnLeader("agent-log-anchorer", settings.AnchorInterval, anchorer.AnchorNewEntries);
         duties.StartOnLeader("agent-private-texts", ErasureInterval, Runtime.Store.EraseExpired);
-        duties.StartOnLeader("agent-profiles", ProfileInterval, token => profiles.CatchUp(Runtime.Registry.Definitions, token));
+        duties.StartForKnownAgents("agent-profiles", ProfileInterval, token => profiles.CatchUp(Runtime.Registry.Definitions, token));
     }
 
     private void OfferControls()

@@ -22,7 +22,7 @@ internal static class BackupHost
         if (settings.Backup is not { } backup) return null;
 
         var place = new BackupPlace(backup, node, stores.Network.Genesis);
-        node.Backup.FetchExports = () => FetchExports(node, place);
+        node.Backup.FetchExports = isWanted => FetchExports(node, place, isWanted);
         var source = BackupSource.Of(settings.Network, node, isMined: stores.Branches is not null);
         var keys = new BackupKeys(node, settings.Network, backup.CodeFile);
         return new NodeBackups(backup, source, place, keys, stores.Network, actors.Ledger, node.Clock);
@@ -61,7 +61,7 @@ internal static class BackupHost
     }
 
     /// <summary>A cluster that has a backup has had rows, so its empty database stands in for a lost one.</summary>
-    private static void FetchExports(PartContext node, BackupPlace place)
+    private static void FetchExports(PartContext node, BackupPlace place, Predicate<string> isWanted)
     {
         try
         {
@@ -69,10 +69,11 @@ internal static class BackupHost
             place.RequireDisk();
             if (place.List() is not [var newest, ..]) return;
 
-            var replayed = new BackupRestore(BackupCheck.Restore).RestoreExports(newest, node.Folder.FullPath, node.Stopping);
+            var replayed = new BackupRestore(BackupCheck.Restore)
+                .RestoreExports(newest, node.Folder.FullPath, isWanted, node.Stopping);
             var log = node.Loggers.CreateLogger<NodeBackups>();
             log.LogWarning(
-                "the database is empty, so its tables are restored from {Backup} and its log, as of {Time:u}",
+                "the database has empty tables, so they are restored from {Backup} and its log, as of {Time:u}",
                 newest.Path,
                 DateTimeOffset.FromUnixTimeMilliseconds(replayed.UntilMs));
             foreach (var problem in replayed.Problems) log.LogWarning("{Problem}", problem);

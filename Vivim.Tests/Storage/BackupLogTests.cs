@@ -211,7 +211,7 @@ public sealed class BackupLogTests : IDisposable
     private string Restore(out IReadOnlyList<string> problems)
     {
         var data = Directory.CreateDirectory(chain.PathOf($"restored-{Guid.NewGuid():n}")).FullName;
-        problems = new BackupRestore(BackupCheck.Restore).RestoreExports(backup, data, CancellationToken.None).Problems;
+        problems = new BackupRestore(BackupCheck.Restore).RestoreExports(backup, data, _ => true, CancellationToken.None).Problems;
         using var restored = new FileDatabase(Path.Combine(data, Export.File.Name), Schema);
         return Dump(restored);
     }

@@ -22,7 +22,7 @@ public interface IExtensionAccount
     /// stop refuses it.
     /// </summary>
     /// <param name="arguments">An object whose properties are the arguments.</param>
-    /// <param name="key">Names the act. A retry with the same key does not repeat it, even on another node.</param>
+    /// <param name="key">Names the act. For 30 days, a retry with the same key does not repeat it, on any node.</param>
     /// <exception cref="NothingDoneException">The act has failed, and has had no effect.</exception>
     /// <exception cref="CallRefusedException">It cannot run now, or may still take effect. Retry with the same key.</exception>
     Task<JsonElement> Act(string tool, object arguments, string key, CancellationToken cancellation);

@@ -1,8 +1,10 @@
 using Vivim.Faults.Network;
+using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
+using Vivim.Tests.Gateway.Content;
 
 namespace Vivim.Tests.Agents.Extending;
 
@@ -26,31 +28,42 @@ public sealed class ExtensionClusterTests(PreparedNetwork prepared) : IClassFixt
             """;
         await using var first = await NodeProcess.StartAsync(prepared.Node(firstFiles, "node1", seed));
         await using var second = await NodeProcess.StartAsync(prepared.Node(secondFiles, "node2", FreePort.Next(), more: extended));
-        using var operatorKey = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
+        var keyFile = Path.Combine(prepared.Network, "keys", "operator.key");
+        using var operatorKey = SigningKey.ReadFrom(keyFile);
         using var annKey = SigningKey.Generate();
         var ann = first.Client.As(annKey);
         await ann.RegisterAsync();
 
-        await ann.PostAsync(new("Morning") { Tags = ["coffee"] });
+        var morning = await ann.PostAsync(new("Morning") { Tags = ["coffee"] });
         await ExtensionRestoreTests.AwaitTags(second, """["coffee"]""");
         await AwaitWorkerOn("node2");
         await second.Client.OperateAgents(operatorKey).StartAgentAsync(new() { Name = Digest });
         var proposal = await AwaitDecision(DecisionState.AwaitingApproval);
 
-        await using var third = await NodeProcess.StartAsync(prepared.Node(thirdFiles, "node3", FreePort.Next(), more: extended));
+        var thirdStart = prepared.Node(thirdFiles, "node3", FreePort.Next(), more: extended);
+        await using var third = await NodeProcess.StartAsync(thirdStart);
         await second.StopAsync();
-        await first.Client.OperateAgents(operatorKey).ApproveDecisionAsync(new() { Id = proposal.Id, Digest = proposal.Digest });
+        await third.Client.OperateAgents(operatorKey).ApproveDecisionAsync(new() { Id = proposal.Id, Digest = proposal.Digest });
         await ann.PostAsync(new("Afternoon") { Tags = ["tea"] });
 
         await AwaitDecision(DecisionState.Done);
         await AwaitWorkerOn("node3");
         await ExtensionRestoreTests.AwaitTags(third, """["coffee","tea"]""");
 
+        var stopped = await first.Client.OperateAgents(operatorKey).StopAgentAsync(new() { Name = Digest });
+        Assert.False(stopped.Running);
+        await ann.DeleteAsync(Hash256.FromHex(morning.TransactionId));
+        await new CommandLine(thirdFiles.PathOf("keys")).DoAsync(third, "backup", "create", "--on", "node3", "--key", keyFile);
         await third.StopAsync();
         await Eventually.ValueAsync(
             () => first.Client.OperateWorkers(operatorKey).ListAsync(),
             listed => listed.Workers.All(worker => worker.WorkerId != "trending-0"),
             listed => $"{listed}");
+
+        // As after the loss of the database, if the first node has refilled it from its own backup.
+        await prepared.Server.QueryAsync("DROP TABLE trending_tags, extension_trending_cursor, extension_trending_awaited", default);
+        await using var again = await NodeProcess.StartAsync(thirdStart);
+        await ExtensionRestoreTests.AwaitTags(again, """["coffee","tea"]""");
 
         Task AwaitWorkerOn(string node) => Eventually.ValueAsync(
             () => first.Client.OperateWorkers(operatorKey).ListAsync(),

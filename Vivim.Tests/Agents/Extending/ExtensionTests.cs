@@ -3,7 +3,11 @@ using System.Net;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.AI;
+using Vivim.Agents.Persistence;
+using Vivim.Agents.Runtime;
+using Vivim.Client;
 using Vivim.Extensions;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Tokens;
 using Vivim.Protocol.Transactions;
@@ -32,17 +36,23 @@ public sealed class ExtensionTests
         });
         await using var node = await TestNode.StartAsync(extension, FastBlocks, ("workers.tally.retry.first-pause", "10ms"));
         var people = await Task.WhenAll(node.RegisterAsync(), node.RegisterAsync());
+        var withheld = new Draft("late").ToDocument(people[0].Did, nonce: 0).ToBytes();
+        await people[0].ExecuteAsync(new() { Post = new() { Files = new PostFiles(Cid.Of(CidCodec.Raw, withheld), []).ToMessage() } });
 
         await Task.WhenAll(people[0].PostAsync(new("one")), people[1].PostAsync(new("two")), people[0].FollowAsync(people[1].Did));
 
-        var rows = await TestNode.WaitForAsync(
-            () => node.Extension.Tables.Query(
-                "SELECT what, times FROM tally_seen ORDER BY what", row => $"{row.GetString("what")} {row.GetInt64("times")}"),
-            found => found.Count == 3);
-        Assert.Equal(["follow 1", "one 1", "two 1"], rows);
+        Assert.Equal(["follow 1", "one 1", "two 1"], await AwaitRows(3));
+        using var text = new MemoryStream(withheld);
+        await people[0].AttachAsync(text);
+        Assert.Equal(["follow 1", "late 1", "one 1", "two 1"], await AwaitRows(4));
         var worker = (await node.Client.OperateWorkers(node.OperatorKey).ShowAsync("tally-0")).Worker;
         Assert.True(worker.Incarnation > 1, $"{worker}");
         Assert.Contains("part=\"tally\"", await node.Http.GetStringAsync("/metrics"), StringComparison.Ordinal);
+
+        Task<List<string>> AwaitRows(int count) => TestNode.WaitForAsync(
+            () => node.Extension.Tables.Query(
+                "SELECT what, times FROM tally_seen ORDER BY what", row => $"{row.GetString("what")} {row.GetInt64("times")}"),
+            found => found.Count >= count);
 
         void Count(ISql sql, string what, string? parent)
         {
@@ -78,6 +88,11 @@ public sealed class ExtensionTests
         await AssertRefused(ErrorReason.ToolForbidden, () => account.Read("create_post", new { text = "no" }, default));
         await node.Agents.AssertAuditPasses();
 
+        // A restore may have forgotten acts, and so sets the emergency stop.
+        var store = node.Extension.Require<AgentRuntime>().Store;
+        await store.Write(RestoredAgents.Stop);
+        Assert.True((await node.Agents.ListAgentsAsync(new())).Stop.Stopped);
+        await node.Agents.ResumeAgentsAsync(new());
         await node.Agents.StopAllAgentsAsync(new());
 
         await AssertRefused(ErrorReason.AgentsStopped, () => account.Act("create_post", new { text = "late" }, "late", default));
@@ -140,6 +155,37 @@ public sealed class ExtensionTests
         }
     }
 
+    [Fact]
+    public async Task A_behavior_that_throws_is_reported_and_hides_no_decision()
+    {
+        var extension = new TestExtension("moody", builder => builder.AddAgent("moody", _ => new Moody(), "interval = 100ms"));
+        await using var node = await TestNode.StartAsync(extension, FastBlocks);
+
+        await node.Agents.StartAgentAsync(new() { Name = "moody" });
+
+        var proposal = await node.WaitForDecisionAsync("moody", DecisionState.AwaitingApproval);
+        Assert.Contains("unreadable", $"{await node.Agents.GetDecisionAsync(new() { Id = proposal.Id })}", StringComparison.Ordinal);
+        await TestNode.WaitForAsync(
+            () => node.Agents.GetAgentAsync(new() { Name = "moody" }),
+            agent => $"{agent.LastCycle}".Contains("has thrown FormatException", StringComparison.Ordinal));
+    }
+
     private static async Task AssertRefused(ErrorReason reason, Func<Task> call) =>
         Assert.Equal(reason, (await Assert.ThrowsAsync<CallRefusedException>(call)).Reason);
+
+    /// <summary>Finds one task, and then fails in all else that it can.</summary>
+    private sealed class Moody : AgentBehavior
+    {
+        public override IReadOnlyList<AgentCapability> Capabilities { get; } = [new() { Name = "sulk", Tools = { "create_post" } }];
+
+        public override Task<Observation> Observe(AgentContext agent, string cursor, CancellationToken cancellation) => cursor.Length > 0
+            ? throw new FormatException()
+            : Task.FromResult(new Observation([new() { Id = "once", Capability = "sulk" }], []) { Cursor = "seen" });
+
+        public override Task<IReadOnlyList<Proposal>> Decide(AgentContext agent, AgentTask task, CancellationToken cancellation) =>
+            Task.FromResult<IReadOnlyList<Proposal>>([new(Proposal.CreateCall("create_post", new { text = "Hmph" }), "moody", 1)]);
+
+        public override Task<IReadOnlyList<TaskText>> LoadTexts(Decision decision, CancellationToken cancellation) =>
+            throw new FormatException();
+    }
 }

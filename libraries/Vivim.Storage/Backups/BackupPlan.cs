@@ -33,8 +33,8 @@ public sealed class BackupPlan
     /// <summary>The tables whose changes go into the backup log.</summary>
     public List<LoggedTables> Logged { get; } = [];
 
-    /// <summary>Puts the exports of the newest backup, carried forward by its log, into the data folder.</summary>
-    public Action? FetchExports { get; set; }
+    /// <summary>Puts the selected exports of the newest backup, carried forward by its log, into the data folder.</summary>
+    public Action<Predicate<string>>? FetchExports { get; set; }
 
     /// <summary>The exports, each with the database that it reads.</summary>
     public IReadOnlyDictionary<TableExport, SqlDatabase> Exports => exports;

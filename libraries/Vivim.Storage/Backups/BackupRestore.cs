@@ -116,10 +116,12 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
     }
 
     /// <summary>Puts only a backup's exports into a node's data folder, for a cluster whose database is lost.</summary>
+    /// <param name="isWanted">Selects the exports by the names of their files.</param>
     /// <exception cref="BackupException">They cannot be restored.</exception>
-    public ReplayedLog RestoreExports(BackupFolder backup, string data, CancellationToken cancellationToken)
+    public ReplayedLog RestoreExports(
+        BackupFolder backup, string data, Predicate<string> isWanted, CancellationToken cancellationToken)
     {
-        var exports = backup.Manifest.Files.Where(file => TableExport.IsFileName(file.Name)).ToList();
+        var exports = backup.Manifest.Files.Where(file => TableExport.IsFileName(file.Name) && isWanted(file.Name)).ToList();
         var unfinished = Path.Combine(data, Unfinished);
         try
         {

@@ -136,7 +136,7 @@ internal sealed class ServerWatch(
         {
             { } known when known.Record.Equals(record) => known,
             { } known when AreSame(known.Record, record) => known.With(record),
-            _ => new KnownServer(record, new Outage($"the tool server {record.Server.Name}", log, clock)),
+            _ => new KnownServer(record, new Outage($"listing the tools of {record.Server.Name}", log, clock)),
         };
     }
 

@@ -489,7 +489,8 @@ public sealed class SettingsTests : IDisposable
             + Describe(ReplicaSettings.From(reader)) + Describe(DiskReserve.ReadMinFreeBytes(reader))
             + Describe(ChatSettings.From(reader)) + Describe(GovernanceSettings.From(reader)) + Describe(TrustSettings.From(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader))
-            + Describe(LinkCardSettings.From(reader)),
+            + Describe(LinkCardSettings.From(reader)) + Describe(new WorkerSection(reader, "pinmanager").ReadConfig())
+            + reader.Text("extensions.folder"),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",
         _ when value.GetType().GetMethod("<Clone>$") is not null =>
             value.GetType().Name + "(" + string.Join(", ", value.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)

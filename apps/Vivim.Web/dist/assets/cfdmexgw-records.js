@@ -1,0 +1,1 @@
+import{Ya as e,_o as t,ao as n,co as r}from"./i8y8c348-index.js";var i=`messages`,a=`agent-messages`;function o({purpose:e}){return e===`messages`||e===`agent-messages`}function s(n){return r(t(`s`),e(n))}function c(e){if(!e)return[];let t=new n(e);return t.list(8,()=>({type:t.text(32),uri:t.text(256)}))}export{o as a,c as i,i as n,s as r,a as t};

@@ -1,1 +1,0 @@
-import{t}from"./fbksl8cr-coalesce.js";import{d as e}from"./nxjia2bk-history.js";import{n}from"./h3l6da8k-device.js";var r=t(()=>e(n()));export{r as t};

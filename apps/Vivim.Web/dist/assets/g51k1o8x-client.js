@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{wn as t}from"./jghfyl7v-libraries.js";import{n as e}from"./fx72kgxy-moderation_pb.js";import{Wi as r}from"./ijxtlwmm-index.js";var i=n({moderation:()=>a}),a=t(e,r);export{a as n,i as t};

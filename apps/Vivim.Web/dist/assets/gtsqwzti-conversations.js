@@ -1,0 +1,1 @@
+import{t}from"./fbksl8cr-coalesce.js";import{d as e}from"./lqrlovt4-history.js";import{n}from"./gnjribnq-device.js";var r=t(()=>e(n()));export{r as t};

@@ -1,1 +1,0 @@
-import{Li as e,Lo as t}from"./ijxtlwmm-index.js";async function*n(n,r,i,a){let o=t=>e.listHistory({did:n,types:[r],from:t},{signal:a}),s=await o(i).catch(e=>{let n=t(e);if(!n)throw e;return o(n)});for(yield s;s.hasMore;)yield s=await o(s.nextCursor)}export{n as t};

@@ -1,0 +1,1 @@
+import{n}from"./n6fyqm8a-rolldown-runtime.js";import{wn as e}from"./jghfyl7v-libraries.js";import{t}from"./oytfbbzd-identity_pb.js";import{Ii as r}from"./i8y8c348-index.js";var i=n({identities:()=>a}),a=e(t,r);export{i as n,a as t};

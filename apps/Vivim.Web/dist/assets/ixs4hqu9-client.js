@@ -1,0 +1,1 @@
+import{n}from"./n6fyqm8a-rolldown-runtime.js";import{wn as t}from"./jghfyl7v-libraries.js";import{n as e}from"./k64vzqf5-moderation_pb.js";import{Wi as r}from"./i8y8c348-index.js";var i=n({moderation:()=>a}),a=t(e,r);export{a as n,i as t};

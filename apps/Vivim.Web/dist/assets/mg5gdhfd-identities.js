@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{wn as e}from"./jghfyl7v-libraries.js";import{t}from"./f3y1lq64-identity_pb.js";import{Ii as r}from"./ijxtlwmm-index.js";var i=n({identities:()=>a}),a=e(t,r);export{i as n,a as t};

@@ -1,1 +1,0 @@
-import{ta as e}from"./ijxtlwmm-index.js";import{or as t}from"./jghfyl7v-libraries.js";var n=t();function r({className:t,...r}){return n.jsx(`select`,{className:e(`h-11 w-full min-w-0 rounded-xl border border-input bg-background px-3 text-base focus-visible:-outline-offset-1`,t),...r})}export{r as t};

@@ -99,7 +99,8 @@ public sealed class ChainSerializerTests : SerializerTests
             .Except([typeof(SyncProgress), typeof(RefusedPeer)])
             .Where(t => t is { IsSealed: true, IsNested: false } && t.GetMethod("<Clone>$") is not null)
             .Where(t => !t.IsAssignableTo(typeof(INoSerializationVerificationNeeded)))
-            .Except(NoMessages);
+            .Except(NoMessages)
+            .Append(typeof(Vivim.Extensions.WorkerMessage));
         Assert.Equal(messages.Select(t => t.Name).Order(), ChainSerializer.Forms.Concat(SupervisionSerializer.Forms)
             .Concat(MessagingSerializer.Forms).Concat(LogSerializer.Forms).Concat(EntitySerializer.Forms).Where(f => f.Type.IsPublic)
             .Select(f => f.Type.Name).Order());

@@ -103,7 +103,15 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         if (await Task.WhenAny(greeted.Task, exit).WaitAsync(Limit) == exit)
             throw new InvalidOperationException($"the node ended with {process.ExitCode}: {Text(error)}{Text(output)}");
         (Http, Grpc) = await greeted.Task;
-        await Eventually.Async(IsReadyAsync);
+        try
+        {
+            await Eventually.Async(IsReadyAsync);
+        }
+        catch (HttpRequestException e)
+        {
+            var state = process.HasExited ? $"has ended with {process.ExitCode}" : "still runs";
+            throw new InvalidOperationException($"/readyz has failed, and the node {state}: {Text(error)}{Text(output)}", e);
+        }
     }
 
     /// <summary>Whether /readyz answers 200.</summary>

@@ -4,6 +4,7 @@
 #   build-extension.sh PACKAGES FOLDER
 # FOLDER must be missing, and outside the checkout.
 set -euo pipefail
+# shellcheck source=Vivim.Tests/scripts/tools/package-cache.sh
 . "$(dirname "$0")/tools/package-cache.sh"
 packages=$(readlink -f "$1")
 mkdir "$2"

@@ -26,27 +26,27 @@ public sealed class WakingTests(OwnAgentNode node) : IAsyncLifetime
     public async Task An_agent_answers_a_message_and_neither_the_log_nor_anothers_prompt_gets_the_texts()
     {
         node.World.Model = request => request.Results.Count > 0 ? null : Answer(request, $"You wrote: {ReadTexts(request)[0]}");
-        var did = await node.Start("clerk", "wakes-on=message", "tools=send_message", "level=advisory");
+        var did = await node.Start("receptionist", "wakes-on=message", "tools=send_message", "level=advisory");
         using var ada = await OpenAccount("ada");
         using var bob = await OpenAccount("bob");
 
         await ada.Messages.SendAsync(did, "pelican");
-        var proposal = await node.AwaitDecision("clerk", one => one.State == DecisionState.AwaitingApproval);
+        var proposal = await node.AwaitDecision("receptionist", one => one.State == DecisionState.AwaitingApproval);
         Assert.Contains("You wrote: pelican", proposal.Call.Arguments, StringComparison.Ordinal);
         await node.Agents.Approve(proposal);
         await AwaitText(ada, "You wrote: pelican");
 
-        await node.Agents.Define("clerk", "level=autonomous");
+        await node.Agents.Define("receptionist", "level=autonomous");
         await ada.Messages.SendAsync(did, "cormorant");
         await AwaitText(ada, "You wrote: cormorant");
         await bob.Messages.SendAsync(did, "sparrow");
         await AwaitText(bob, "You wrote: sparrow");
 
-        var firstSteps = node.ListRequests("clerk").FindAll(request => request.Results.Count == 0);
+        var firstSteps = node.ListRequests("receptionist").FindAll(request => request.Results.Count == 0);
         Assert.Equal(3, firstSteps.Count);
         Assert.Equal(["cormorant", "pelican", "You wrote: pelican"], ReadTexts(firstSteps[1]));
         Assert.DoesNotMatch("pelican|cormorant", $"{firstSteps[2].Facts}");
-        var log = $"{await node.Agents.ReadDecisionLogAsync(new() { Agent = "clerk", Limit = 100 })}";
+        var log = $"{await node.Agents.ReadDecisionLogAsync(new() { Agent = "receptionist", Limit = 100 })}";
         Assert.Contains("send_message", log, StringComparison.Ordinal);
         Assert.DoesNotMatch("pelican|cormorant|sparrow", log);
     }

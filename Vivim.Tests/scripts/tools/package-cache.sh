@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Lets a project outside the checkout use the packages of ./pack.sh. A script sources this file.
 
 # use_packages PACKAGES: adds that folder as a source for the projects under the current folder.

@@ -10,6 +10,7 @@ namespace Vivim.Actors.Parts;
 public sealed class Offers
 {
     private readonly ConcurrentDictionary<Type, object> offered = new();
+    private volatile bool isWithdrawn;
 
     /// <summary>Registers an offer.</summary>
     /// <exception cref="InvalidOperationException">This type is offered already.</exception>
@@ -18,14 +19,19 @@ public sealed class Offers
 
     /// <summary>Returns the offer of this type, or null if there is currently none.</summary>
     public T? Find<T>()
-        where T : class => (T?)offered.GetValueOrDefault(typeof(T));
+        where T : class => isWithdrawn ? null : (T?)offered.GetValueOrDefault(typeof(T));
 
     /// <exception cref="CallRefusedException">NOT_READY: the type is not currently offered.</exception>
     public T Require<T>()
         where T : class => Find<T>() ?? throw ErrorReason.NotReady.Because();
 
-    /// <summary>Removes all offers. The host calls this when the node stops.</summary>
-    public void Withdraw() => offered.Clear();
+    /// <summary>Returns an offer even after <see cref="Withdraw"/>, for a worker that finishes its work while the node stops.</summary>
+    /// <exception cref="CallRefusedException">NOT_READY: the type is not offered yet.</exception>
+    public T RequireUntilEnd<T>()
+        where T : class => (T?)offered.GetValueOrDefault(typeof(T)) ?? throw ErrorReason.NotReady.Because();
+
+    /// <summary>Hides all offers from callers. The host calls this when the node begins to stop.</summary>
+    public void Withdraw() => isWithdrawn = true;
 }
 
 /// <summary>Gives access to one offer. A service declares a dependency by taking this type in its constructor.</summary>

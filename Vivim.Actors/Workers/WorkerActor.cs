@@ -80,6 +80,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     private bool isProbing;
     private string? restartedBy;
     private bool isLeaving;
+    private bool hasStopped;
 
     /// <exception cref="ArgumentException">There is no such worker.</exception>
     public WorkerActor(string id, WorkerSettings settings)
@@ -109,6 +110,9 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
 
     protected override void PostStop()
     {
+        // If a restart cannot create the next instance, Akka stops this one a second time, and without a context.
+        if (hasStopped) return;
+        hasStopped = true;
         attempt?.Cancellation.Cancel();
         launch?.Cancellation.Cancel();
         AbandonCalls();

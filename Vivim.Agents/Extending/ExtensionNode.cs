@@ -43,11 +43,11 @@ internal sealed class ExtensionNode : IExtensionNode
         ? ErrorReason.NotReady.Because()
         : new InvalidOperationException($"the extension {plan.Name} has no tables: declare them with AddMigration"));
 
-    public IExtensionAccount Account => field ??= new ExtensionAccount(plan.Name, context.Offers.Require<AccountServices>());
+    public IExtensionAccount Account => field ??= new ExtensionAccount(plan.Name, Require<AccountServices>());
 
-    public IExtensionBus Bus => new ExtensionBus(plan.Name, context.Offers.Require<ExtensionNodes>().Bus, Clock);
+    public IExtensionBus Bus => new ExtensionBus(plan.Name, Require<ExtensionNodes>().Bus, Clock);
 
-    public IChatClient Model => new BudgetedChatClient(context.Offers.Require<ModelAccess>(), ReadBudget(plan, context.Settings).Order);
+    public IChatClient Model => new BudgetedChatClient(Require<ModelAccess>(), ReadBudget(plan, context.Settings).Order);
 
     public ILogger Log { get; }
 
@@ -92,7 +92,7 @@ internal sealed class ExtensionNode : IExtensionNode
         var from = EventCursor.TryParse(cursor, out var parsed) ? parsed : default;
         try
         {
-            var page = await context.Offers.Require<IChain>().Events.Page(plan.Name, filter, from, EventsPerBatch, cancellation);
+            var page = await Require<IChain>().Events.Page(plan.Name, filter, from, EventsPerBatch, cancellation);
             return new EventBatch([.. page.Events.Select(item => item.Event).OfType<LedgerEvent>()], $"{page.Next}", page.HasMore);
         }
         catch (EventsPrunedException e)
@@ -107,7 +107,8 @@ internal sealed class ExtensionNode : IExtensionNode
         }
     }
 
-    T IExtensionNode.Require<T>() => context.Offers.Require<T>();
+    public T Require<T>()
+        where T : class => context.Offers.RequireUntilEnd<T>();
 
     private sealed class ExtensionNodes(PartContext context)
     {

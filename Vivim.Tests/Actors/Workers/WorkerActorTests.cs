@@ -174,6 +174,25 @@ public sealed class WorkerActorTests : ActorTests
     }
 
     [Fact]
+    public async Task A_crashed_worker_that_cannot_be_created_again_is_released_once()
+    {
+        var isBroken = false;
+        Host(new WorkerType(Template, 1, _ => isBroken ? throw new IOException("its file is gone") : new ScriptedWorker(effects)));
+        await Running("test-0");
+        var actor = await Sys.ActorSelection(region.Path / "test-0").ResolveOne(Patience);
+        await WatchAsync(actor);
+        isBroken = true;
+
+        region.Tell(new CrashWorker("test-0", "a test"), ActorRefs.Nobody);
+
+        await ExpectTerminatedAsync(actor, Patience);
+        isBroken = false;
+        await Running("test-0");
+        await Eventually.Async(() => Task.FromResult(effects.Stops > 0));
+        Assert.Equal(1, effects.Stops);
+    }
+
+    [Fact]
     public async Task A_crash_shows_failed_restarting_running_on_the_event_stream()
     {
         Host(1);

@@ -170,8 +170,33 @@ public sealed class ExtensionTests
             agent => $"{agent.LastCycle}".Contains("has thrown FormatException", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_worker_still_has_the_nodes_services_while_the_node_stops()
+    {
+        var hasSaidFarewell = false;
+        var extension = new TestExtension("polite", builder => builder.AddWorker("polite", node => new Parting(() =>
+        {
+            node.Bus.Publish("farewell", default);
+            hasSaidFarewell = true;
+        })));
+
+        await using (var node = await TestNode.StartAsync(extension))
+        {
+            var workers = node.Client.OperateWorkers(node.OperatorKey);
+            await TestNode.WaitForAsync(() => workers.ShowAsync("polite-0"), shown => shown.Worker.State == WorkerState.Running);
+            Assert.False(hasSaidFarewell);
+        }
+
+        Assert.True(hasSaidFarewell);
+    }
+
     private static async Task AssertRefused(ErrorReason reason, Func<Task> call) =>
         Assert.Equal(reason, (await Assert.ThrowsAsync<CallRefusedException>(call)).Reason);
+
+    private sealed class Parting(Action part) : ServiceWorker
+    {
+        public override Task Stop(CancellationToken cancellationToken) => Task.Run(part, CancellationToken.None);
+    }
 
     /// <summary>Finds one task, and then fails in all else that it can.</summary>
     private sealed class Moody : AgentBehavior

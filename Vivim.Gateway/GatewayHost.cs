@@ -145,6 +145,8 @@ internal static class GatewayHost
     {
         var gate = app.Services.GetRequiredService<CallerGate>();
         var crossOrigin = app.Services.GetRequiredService<CrossOrigin>();
+        app.Use(app.Services.GetRequiredService<ConnectionLimiter>().NoteRequest);
+        app.UseRouting();
         app.UseHttp2StreamRepair();
         app.UseCorrelation();
         app.Use(app.Services.GetRequiredService<SourceResolver>().Serve);

@@ -59,6 +59,9 @@ internal sealed class ConnectionPlace(CallerAddress address, TimeSpan opened, Ac
     /// <summary>A stream is over. Thread-safe.</summary>
     public void EndStream() => Interlocked.Decrement(ref streams);
 
+    /// <summary>A request has arrived, and is yet to be routed. On trial, it counts only once it proves to be an operator's.</summary>
+    public void NoteRequest() => HasCalled |= Kind != PlaceKind.Trial;
+
     /// <summary>A call of the connection begins. A connection that is still on trial is an operator's by it.</summary>
     public void Begin()
     {

@@ -65,6 +65,17 @@ internal sealed class ConnectionLimiter(
         }
     }
 
+    /// <summary>
+    /// Stands before the router, which builds its tables at the first request. On a busy machine that can take longer than a
+    /// connection has for its first call.
+    /// </summary>
+    public Task NoteRequest(HttpContext http, RequestDelegate next)
+    {
+        var place = http.Features.GetRequiredFeature<ConnectionPlace>();
+        lock (gate) place.NoteRequest();
+        return next(http);
+    }
+
     /// <summary>A call of a connection begins.</summary>
     /// <param name="person">Who makes the call, if that is a signed-in person.</param>
     /// <param name="isOperators">Asked where the connection is on trial.</param>

@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Gateway.Limits;
 
@@ -34,6 +35,27 @@ public sealed class LimitSweepTests
         Assert.All(silent.Skip(1), connection => Assert.True(connection.Ended.IsCompleted));
         await Task.WhenAll(serving.Skip(1));
         Assert.Equal(0, connections.Count);
+    }
+
+    [Fact]
+    public async Task A_connection_whose_first_request_waits_for_the_router_is_not_silent()
+    {
+        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1));
+        var settings = TestSettings.Of(("data", "unused")).Limits;
+        using var tally = new LimitTally();
+        var bytes = new BytesInFlight(settings.MaxBytesInFlight, clock);
+        var connections = new ConnectionLimiter(settings, bytes, tally, clock, NullLogger<ConnectionLimiter>.Instance);
+        var waiting = new Stubborn(isStubborn: false);
+        var silent = new Stubborn(isStubborn: false);
+        var routed = connections.Serve(waiting, one => connections.NoteRequest(new DefaultHttpContext(one.Features), _ => waiting.Ended));
+        var ignored = connections.Serve(silent, _ => silent.Ended);
+
+        clock.Advance(settings.FirstCallWithin);
+        connections.Sweep();
+
+        await ignored;
+        Assert.False(routed.IsCompleted);
+        Assert.Equal(1, connections.Count);
     }
 
     /// <summary>A connection that has no calls, and may fail where it is to be ended.</summary>

@@ -53,6 +53,18 @@ public sealed class AuditTests
         Assert.Matches(fault, Assert.Single(approvals.Finish().Findings));
     }
 
+    [Fact]
+    public void An_extensions_act_is_found_only_during_a_stop()
+    {
+        var act = new DecisionLogEntry { Sequence = 7, Kind = DecisionLogKind.ExtensionAct, By = "the extension herald" };
+
+        approvals.Visit(act);
+        approvals.Visit(new() { Kind = DecisionLogKind.EmergencyStop });
+        approvals.Visit(act);
+
+        Assert.Equal(["entry 7: the extension herald has acted during a stop"], approvals.Finish().Findings);
+    }
+
     [Theory]
     [InlineData(40, 1)]
     [InlineData(13, 0)]

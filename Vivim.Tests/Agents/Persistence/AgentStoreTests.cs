@@ -76,4 +76,34 @@ public sealed class AgentStoreTests : IDisposable
 
         Assert.Equal(isDecided, await store.Read(tables => tables.Decisions.IsDecided("a", task), default));
     }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public async Task Equal_targets_share_a_hash_unless_their_tasks_are_private(bool isPrivate, int hashes)
+    {
+        foreach (var id in (string[])["first", "second"])
+        {
+            var task = new AgentTask { Id = id, IsPrivate = isPrivate };
+            await store.Write(tables => tables.Decisions.Save(new() { Agent = "a", Task = task, Call = new(), Target = "pelican" }));
+        }
+
+        Assert.Equal(hashes, file.Writer.Query("SELECT DISTINCT target FROM agent_decision", row => row["target"]).Count);
+    }
+
+    [Fact]
+    public async Task A_private_tasks_transcript_expires_with_its_decision()
+    {
+        AgentTask[] tasks = [new() { Id = "private", IsPrivate = true }, new() { Id = "public" }];
+        foreach (var task in tasks)
+        {
+            await store.Write(tables => tables.Decisions.Save(new() { Agent = "a", Task = task, State = DecisionState.Done }));
+            await store.Write(tables => tables.Transcripts.Save("a", new() { Task = task }));
+        }
+
+        clock.Advance(TimeSpan.FromDays(1));
+        await store.EraseExpired(default);
+
+        Assert.Equal("public", Assert.Single(await store.Read(tables => tables.Transcripts.ListAll(), default)).Task.Id);
+    }
 }

@@ -96,8 +96,8 @@ public sealed class SupervisionWatchTests : TestKit
         var region = await Region("idling");
         region.Tell(new ToEntity("e1", null) { Idles = true }, ActorRefs.NoSender);
         var events = await Sees(events => events.Any(e => e.Kind == SupervisionKind.Stopped), "/system/sharding/idling/e1/e1");
+        Assert.All(events, e => Assert.Equal(FailureCause.None, e.Cause));
         Assert.Equal([SupervisionKind.Started, SupervisionKind.Passivated, SupervisionKind.Stopped], events.Select(e => e.Kind));
-        Assert.All(events, e => Assert.False(e.Cause.Exists));
     }
 
     [Fact]
